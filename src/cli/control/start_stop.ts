@@ -1,6 +1,7 @@
 /** `hb start`, `hb stop` and `hb restart` for a resource, group or clone. */
 import { getOwnProperty } from "../../base/mod.ts";
 import {
+  disabledUnitOf,
   isNodeUp,
   nodesWithAnyResourceActive,
   possiblyActiveNodesOf,
@@ -175,8 +176,8 @@ export function startRequestProgressOf(
   if (alone !== null) return { kind: "done", text: `start requested for ${name}`, more: [alone] };
   const { lacks } = target.unit;
   if (lacks !== null) {
-    const text =
-      `it depends on ${lacks}, whose target role is stopped; first run: hb start ${lacks}`;
+    const disabled = disabledUnitOf(lacks, document.snapshot);
+    const text = `it depends on ${disabled}, which is disabled; first run: hb start ${disabled}`;
     return { kind: "failed", text };
   }
   return { kind: "waiting", what: target.unit.blocked ?? busyText(target, document) };

@@ -362,6 +362,7 @@ export class Daemon {
       progress: () => {
         this.#noteProgress();
         this.#startGuards.review();
+        if (engine instanceof Node) this.#nodeHistory.noteNews(engine.news);
       },
       ping: () => this.#services.pings.askAll(),
       pingVirtualIps: (resources) => this.#services.virtualIpPings.ask(resources),

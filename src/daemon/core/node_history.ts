@@ -22,6 +22,7 @@ export class LocalEventAndStatusStore {
   readonly #activity: ActiveNodeHistoryFile;
   readonly #last: LastStatusFile;
   #parts: ReadonlyMap<string, ResourceHierarchyEntry>;
+  #news = 0;
 
   constructor(
     { state, runtime }: DaemonPaths,
@@ -41,6 +42,12 @@ export class LocalEventAndStatusStore {
     this.#activity.follow(snapshot);
   }
 
+  /** @param news the engine's count of inputs with new information. */
+  noteNews(news: number): void {
+    if (news !== this.#news) this.#activity.noteChange();
+    this.#news = news;
+  }
+
   /** Applies a new active configuration. */
   configure(config: ClusterConfig): void {
     this.#parts = resourceHierarchyByName(config);
@@ -49,6 +56,7 @@ export class LocalEventAndStatusStore {
   /** Records an event, and returns its log level and text. */
   add(event: Event): EventDescription {
     this.#last.note();
+    this.#activity.noteChange();
     return this.#events.add(event, wallNow(), this.#unitsIn(event));
   }
 

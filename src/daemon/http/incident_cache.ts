@@ -61,10 +61,12 @@ export class IncidentCache {
 /** A placeholder, because an absent summary would mean that no incident occurred. */
 const unreadable = (): LatestIncidentSummary => ({
   from: wallNow(),
+  to: wallNow(),
   cause: "Cannot summarize the event history because of an internal error",
   actions: [],
   downtime: [],
   isPlanned: false,
   recoveries: [],
+  failed: [],
   missing: [],
 });

@@ -12,17 +12,19 @@ import {
 } from "../../views/status/mod.ts";
 import { replaceFileWithoutFsync, writeFileDurably } from "../../host/file/durable_file.ts";
 import { readTextSync } from "../../host/file/text_file.ts";
-import { wallNow } from "../../host/system/clock.ts";
-import { PeriodicTask } from "../../host/system/periodic_task.ts";
+import { bootNow, wallNow } from "../../host/system/clock.ts";
+import { inBackground, PeriodicTask } from "../../host/system/periodic_task.ts";
 
-const SAMPLE_INTERVAL: Millis = 10_000;
-/** A longer gap between two samples means that hb was not running or the host was suspended. */
-const MAX_SAMPLE_GAP: Millis = 35_000;
-/**
- * How often activity.json is written. A crash loses at most this much history, and that period then
- * counts as unknown.
- */
+/** Without a change, the last spans are extended this often. */
+const EXTEND_INTERVAL: Millis = 10_000;
+/** A longer gap between two records means that hb was not running or the host was suspended. */
+const MAX_GAP: Millis = 35_000;
+/** The share of the main thread's time that the records may take, in a cluster that keeps changing. */
+const MAX_TIME_SHARE = 0.05;
+/** The file is written this often. After a crash, the time since then counts as unknown. */
 const SAVE_INTERVAL: Millis = 300_000;
+/** A change is saved once the cluster has been quiet for this long, so no failover shares the disk. */
+const QUIET: Millis = 5000;
 
 /** The size limit of the file. */
 const MAX_MIB = 16;
@@ -32,28 +34,50 @@ const NAME = "activity.json";
 export class ActiveNodeHistoryFile {
   #activity: ActiveNodeHistory;
   #savedAt = wallNow();
+  #task: PeriodicTask | undefined;
+  #snapshot: (() => ClusterStatusSnapshot) | undefined;
+  #isDue = false;
+  #pauseEnd = 0;
 
   constructor(private readonly directory: string) {
     this.#activity = read(`${directory}/${NAME}`);
     globalThis.addEventListener("unload", () => this.#saveLast());
   }
 
+  /** The history, with any change that still awaits its record. */
   list(): ActiveNodeHistory {
+    if (this.#isDue) this.#record();
     return this.#activity;
   }
 
-  /** Samples the snapshot periodically until the process exits. */
+  /** Keeps the history until the process exits. */
   follow(snapshot: () => ClusterStatusSnapshot): void {
-    new PeriodicTask(() => {
-      this.#sample(snapshot());
-      return SAMPLE_INTERVAL;
-    }, "the activity history").runAfter(SAMPLE_INTERVAL);
+    this.#snapshot = snapshot;
+    const job = inBackground(() => {
+      this.#record();
+      return EXTEND_INTERVAL;
+    });
+    this.#task = new PeriodicTask(job, "the activity history");
+    this.#isDue = false;
+    this.noteChange();
   }
 
-  #sample(snapshot: ClusterStatusSnapshot): void {
-    const now = wallNow();
-    this.#activity = extendActiveNodeHistory(this.#activity, snapshot, now, MAX_SAMPLE_GAP);
-    if (Math.abs(now - this.#savedAt) < SAVE_INTERVAL) return;
+  /** Records the state after the current work, because a resource or a node may have changed. */
+  noteChange(): void {
+    if (this.#isDue) return;
+    this.#isDue = true;
+    this.#task?.runAfter(Math.max(0, this.#pauseEnd - bootNow()));
+  }
+
+  #record(): void {
+    if (this.#snapshot === undefined) return;
+    const [start, now] = [bootNow(), wallNow()];
+    this.#isDue = false;
+    this.#activity = extendActiveNodeHistory(this.#activity, this.#snapshot(), now, MAX_GAP);
+    this.#pauseEnd = start + (bootNow() - start) / MAX_TIME_SHARE;
+    const changedAt = Math.max(...this.#activity.map(({ spans }) => spans.at(-1)?.from ?? 0));
+    const hasChange = changedAt > this.#savedAt && now - changedAt >= QUIET;
+    if (!hasChange && Math.abs(now - this.#savedAt) < SAVE_INTERVAL) return;
     this.#savedAt = now;
     // Ignore write errors. The cluster does not depend on this file, and disk problems are already
     // reported when the daemon fails to write its state file.

@@ -80,6 +80,7 @@ export class Node {
    */
   #expected: Instant;
   #now: Instant = NEVER;
+  #news = 0;
   readonly #out = new EffectQueue<Effect>();
 
   constructor(init: NodeEngineOptions) {
@@ -145,6 +146,7 @@ export class Node {
       this.#fastPath.canSkipFullStep(now) &&
       this.#idleStep(now);
     if (!isIdle) this.#settle(now);
+    if (this.#fastPath.hasNews) this.#news++;
     const effects = this.#out.drain();
     this.#expected = this.#fastPath.end(isIdle ? null : effects, this.#deadlines, now);
     return effects;
@@ -198,6 +200,11 @@ export class Node {
 
   get isShutdownDelayed(): boolean {
     return this.#shutdown.deadline !== NEVER;
+  }
+
+  /** Counts the steps with new information, such as a peer's changed report. */
+  get news(): number {
+    return this.#news;
   }
 
   get accepted(): number {

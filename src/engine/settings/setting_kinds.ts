@@ -228,7 +228,7 @@ export const RUNTIME_SETTING_KINDS = {
   target: new RuntimeSettingDefinition<[string], "started" | "stopped">(
     "target/NAME",
     oneOf(TARGET_ROLE_SCHEMA.options),
-    (text, name) => `${name} ${text === null ? "is enabled" : `has target role ${text}`}`,
+    (text, name) => `${name} is ${text === "stopped" ? "disabled" : "enabled"}`,
   ),
   managed: new RuntimeSettingDefinition<[string], boolean>(
     "managed/NAME",
@@ -252,10 +252,7 @@ export const RUNTIME_SETTING_KINDS = {
   maintenance: new RuntimeSettingDefinition<[], boolean>(
     "maintenance",
     FLAG,
-    (text) =>
-      text === null
-        ? "cluster maintenance mode follows cluster.toml"
-        : `the cluster is ${text === "on" ? "" : "not "}in maintenance`,
+    (text) => `the cluster is ${text === "on" ? "" : "not "}in maintenance`,
   ),
   nodeMaintenance: new RuntimeSettingDefinition<[NodeName], boolean>(
     "maintenance/NODE",
@@ -360,7 +357,14 @@ export const RUNTIME_SETTING_KINDS = {
 };
 
 /** Describes a changed setting for the log. Null for internal settings. */
-export function describeRuntimeSettingChange(key: string, text: string | null): string | null {
+export function describeRuntimeSettingChange(
+  key: string,
+  value: string | null,
+  former: string | null = null,
+): string | null {
+  // Only maintenance_mode = true needs the setting "off", so its removal resumes maintenance.
+  const resumes = key === RUNTIME_SETTING_KINDS.maintenance.keyOf([]) && former === "off";
+  const text = value ?? (resumes ? "on" : null);
   for (const kind of Object.values(RUNTIME_SETTING_KINDS)) {
     const description = kind.describe(key, text);
     if (description !== undefined) return description;

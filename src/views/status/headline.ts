@@ -1,63 +1,79 @@
 /** The headline of the page and of `hb status`: the overall severity and a one-sentence summary. */
-import { isHealthCheckFailing } from "../../model/mod.ts";
-import type { ClusterStatusSnapshot, NodeView, UnitView } from "../../engine/node/mod.ts";
-import { activeOrPromotedNodes } from "./events/activity.ts";
+import type { ClusterStatusSnapshot, NodeView } from "../../engine/node/mod.ts";
 import type { StatusDocument } from "./document.ts";
 import { failoverHeadlineClauses } from "./warnings/failover.ts";
 import { isNodeSilentAndNotFenced, uncleanReasonOf } from "./fence_state.ts";
 import { formatQuorumVotes, joinWithAnd } from "./format.ts";
+import { failingNodesOf, type ServiceState, serviceStatesOf } from "./service_state.ts";
 import { nagiosResultOf } from "./text/nagios.ts";
-import { sharedPageErrorOf } from "./warnings/page_errors.ts";
 import { pastSplitBrainHeadlineParts } from "./warnings/split_brains.ts";
-import {
-  activeResourceStatesOf,
-  hasLostNetwork,
-  isNodeUp,
-  isTargetRoleStopped,
-  servicesOf,
-  splitBrainUnits,
-} from "./queries.ts";
+import { hasLostNetwork, isNodeUp, withStatelessMembers } from "./queries.ts";
 
 export interface StatusHeadline {
+  /** The severity of the conditions, as monitoring sees it. */
   readonly state: "ok" | "maintenance" | "warning" | "critical";
-  /** The clauses of the summary, the most severe first. */
+  readonly services: readonly ServiceState[];
+  /** The clauses of the summary: the services, the worst first, and then the cluster. */
   readonly clauses: readonly string[];
+  /** The commands that start the first clause's service, if it waits for an administrator. */
+  readonly commands: readonly string[];
 }
 
-/**
- * A resource, group or clone, and the nodes on which it is active. `on` is null if its state is
- * unknown.
- */
-interface UnitLocation {
-  readonly unit: UnitView;
-  readonly on: readonly string[] | null;
-}
-
-/**
- * The maximum number of resources, groups or clones that the headline lists by name. More are
- * summarized by a count.
- */
+/** The headline counts the services beyond this number. */
 const MAX_NAMED = 3;
 
 export function statusHeadlineOf(document: StatusDocument): StatusHeadline {
   const { snapshot } = document;
   const state = (["ok", "warning", "critical", "critical"] as const)[nagiosResultOf(document).code];
-  const places = snapshot.units.map((unit) => ({
-    unit,
-    on: activeOrPromotedNodes(unit, snapshot),
+  const services = serviceStatesOf(document);
+  const unserved = UNSERVED.map(([wanted, rest]) => ({
+    rest,
+    some: services.flatMap((one) => one.kind !== "served" && one.kind === wanted ? one : []),
   }));
+  const served = services.filter((one) => one.kind === "served");
   const clauses = [
+    ...services.length === 0 ? ["no resources are configured"] : [],
+    ...unserved.flatMap(({ some, rest }) => few(some.map(({ text }) => text), rest)),
+    ...servedClauses(served),
     ...snapshot.nodes.filter((node) => isNodeUp(node) && hasLostNetwork(node))
       .map(({ name }) => `${name} has lost connectivity`),
     ...partitionClauses(snapshot),
-    ...unitClauses(places, snapshot),
+    ...snapshot.nodes.flatMap((node) => whyMissing(node, snapshot)),
+    ...few(served.flatMap((one) => failingElsewhere(one, snapshot)), "more fail a health check"),
     ...failoverHeadlineClauses(document),
     ...pastSplitBrainHeadlineParts(snapshot),
   ];
   return {
     state: state === "ok" && hasMaintenance(snapshot) ? "maintenance" : state,
-    clauses: clauses.length > 0 ? clauses : ["no resources are configured"],
+    services,
+    clauses,
+    commands: unserved.flatMap(({ some }) => some)[0]?.commands ?? [],
   };
+}
+
+const UNSERVED = [
+  ["down", "more have problems"],
+  ["unknown", "more are unknown"],
+  ["moving", "more are moving"],
+  ["stopped", "more are stopped"],
+] as const;
+
+type Served = Extract<ServiceState, { kind: "served" }>;
+
+const servedClauses = (served: readonly Served[]): readonly string[] =>
+  [...Map.groupBy(
+    served,
+    ({ unit, on }) => joinWithAnd(on) + (unit.maintenance ? " (not monitored)" : ""),
+  )].map(([nodes, all]) => {
+    const names = joinWithAnd(all.map(({ unit }) => unit.name));
+    return all.length > MAX_NAMED
+      ? `${all.length} groups and resources run on ${nodes}`
+      : `${names} ${all.length === 1 ? "runs" : "run"} on ${nodes}`;
+  });
+
+function failingElsewhere({ unit }: Served, snapshot: ClusterStatusSnapshot): readonly string[] {
+  const nodes = failingNodesOf(withStatelessMembers(unit, snapshot), snapshot);
+  return nodes.length === 0 ? [] : [`${unit.name} fails its health check on ${joinWithAnd(nodes)}`];
 }
 
 const hasMaintenance = ({ maintenance, nodes }: ClusterStatusSnapshot): boolean =>
@@ -73,59 +89,6 @@ function partitionClauses(
   return maintenance ? ["maintenance mode: resource management is disabled"] : [];
 }
 
-/**
- * Returns the clauses of the status headline, in this order: problems, unavailable nodes, running
- * resources, stopped resources.
- */
-function unitClauses(
-  places: readonly UnitLocation[],
-  snapshot: ClusterStatusSnapshot,
-): readonly string[] {
-  const splitBrain = new Set(splitBrainUnits(snapshot).map(({ unit }) => unit));
-  // The group stands for its stateless members while they run.
-  const services = new Set(servicesOf(snapshot).map(({ name }) => name));
-  const problems: string[] = [];
-  const healthy: string[] = [];
-  const running = new Map<string, UnitView[]>();
-  for (const { unit, on } of places) {
-    const { name } = unit;
-    const failing = [
-      ...unit.resources.flatMap((one) => sharedPageErrorOf(one, snapshot)?.nodes ?? []),
-      ...activeResourceStatesOf(unit, snapshot).filter(isHealthCheckFailing).map(({ node }) =>
-        node
-      ),
-    ];
-    if (failing.length > 0) {
-      problems.push(`${name} fails its health check on ${joinWithAnd([...new Set(failing)])}`);
-    }
-    if (splitBrain.has(unit)) {
-      problems.push(`SPLIT BRAIN: ${name} runs on ${joinWithAnd(on ?? [])}`);
-    } else if (on === null) problems.push(`the state of ${name} is unknown`);
-    else if (on.length > 0) {
-      if (!services.has(name)) continue;
-      running.set(joinWithAnd(on), [...running.get(joinWithAnd(on)) ?? [], unit]);
-    } else if (isTargetRoleStopped(unit) || unit.resources.every(isTargetRoleStopped)) {
-      healthy.push(`${name} is stopped`);
-    } else if (unit.lacks !== null) {
-      healthy.push(`${name} is stopped because it depends on ${unit.lacks}`);
-    } else problems.push(whyNotRunning(unit, snapshot));
-  }
-  const runs = [...running].map(([nodes, units]) =>
-    `${
-      units.length > MAX_NAMED
-        ? `${units.length} groups and resources run`
-        : `${joinWithAnd(units.map(({ name }) => name))} ${units.length === 1 ? "runs" : "run"}`
-    } on ${nodes}`
-  );
-  const missing = snapshot.nodes.flatMap((node) => whyMissing(node, snapshot));
-  return [
-    ...few(problems, "more have problems"),
-    ...missing,
-    ...runs,
-    ...few(healthy, "more are stopped"),
-  ];
-}
-
 function whyMissing(node: NodeView, snapshot: ClusterStatusSnapshot): readonly string[] {
   if (uncleanReasonOf(node, snapshot) !== null) return [`${node.name} must be fenced`];
   if (isNodeUp(node) || node.because === "left" || snapshot.phase === "starting") return [];
@@ -136,16 +99,3 @@ const few = (clauses: readonly string[], rest: string): readonly string[] =>
   clauses.length <= MAX_NAMED
     ? clauses
     : [...clauses.slice(0, MAX_NAMED - 1), `${clauses.length - MAX_NAMED + 1} ${rest}`];
-
-function whyNotRunning(unit: UnitView, snapshot: ClusterStatusSnapshot): string {
-  const { name, blocked, resources } = unit;
-  // `blocked` has the form "reason; suggested fix". Show only the reason, because the list of
-  // warnings already shows the fix.
-  if (blocked !== null) return `${name} is not running: ${blocked.split(";")[0]}`;
-  const places = activeResourceStatesOf(unit, snapshot);
-  const busy = places.find((place) => place.busy === "start" || place.busy === "migrate_from");
-  if (busy !== undefined) return `${name} is starting on ${busy.node}`;
-  const failed = resources.find(({ on }) => on.some(({ state }) => state === "failed"));
-  if (failed !== undefined) return `${name} is not running: ${failed.id} has failed`;
-  return places.length > 0 ? `${name} is only partly running` : `${name} is not running`;
-}

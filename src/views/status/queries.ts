@@ -302,3 +302,16 @@ export const resourceGroupAndCloneNames = (
     ...resources.map(({ id }) => stripInstanceSuffix(id)),
   ])),
 ];
+
+/** The unit that `hb stop` has named: a stopped group also stops its stateless members' clones. */
+export const disabledUnitOf = (name: string, { units }: ClusterStatusSnapshot): string =>
+  units.find((unit) =>
+    isTargetRoleStopped(unit) && unit.statelessClones?.some((one) => one === name)
+  )
+    ?.name ?? name;
+
+/** The online nodes that can run resources, if each is in standby. */
+export function nodesIfAllInStandby({ nodes }: ClusterStatusSnapshot): readonly NodeName[] {
+  const online = nodes.filter((node) => isNodeUp(node) && !node.witness);
+  return online.every(({ standby }) => standby) ? online.map(({ name }) => name) : [];
+}

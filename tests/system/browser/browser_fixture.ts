@@ -29,6 +29,9 @@ const FLAGS = [
   "--disable-sync",
 ];
 
+export const launchBrowser = (): Promise<Browser> =>
+  chromium.launch({ executablePath: CHROMIUM ?? "", args: FLAGS, timeout: 120_000 });
+
 const HERE = "127.0.0.1";
 
 const incidentOf = (
@@ -69,12 +72,7 @@ export class BrowserFixture {
   }
 
   static async open(document: StatusDocument): Promise<BrowserFixture> {
-    const browser = await chromium.launch({
-      executablePath: CHROMIUM ?? "",
-      args: FLAGS,
-      timeout: 120_000,
-    });
-    const stage = new BrowserFixture(browser, document);
+    const stage = new BrowserFixture(await launchBrowser(), document);
     await stage.serve();
     return stage;
   }

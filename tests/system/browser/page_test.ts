@@ -47,14 +47,14 @@ browserTest(
     await until(page, "document.title.startsWith('CRITICAL: shop: db is not running')");
     assertMatch(
       await page.textContent("h1") ?? "",
-      /^db is not running: .*; n2 is unreachable; web runs on n1/,
+      /^db is not running: .*; web runs on n1; n2 is unreachable/,
     );
     assertEquals(await page.textContent("#warnings code"), "hb cleanup postgres");
     assertEquals(
       await page.evaluate(
         "[isSame, document.activeElement.tagName, scrollY, document.body.className]",
       ),
-      [true, "SUMMARY", scrolled, "critical"],
+      [true, "SUMMARY", scrolled, "is-critical"],
     );
     stage.document = BROKEN_STANDBY_STATUS;
     await until(page, "document.title.startsWith('WARNING: ')");
@@ -103,7 +103,7 @@ browserTest(
     await until(page, "document.querySelector('#incident').textContent.includes('declared dead')");
     assertMatch(
       await page.innerText("#incident"),
-      /Action\s+Started db_ip on n1[^]*Downtime\s+Not measured\s+Events of n2 are missing/,
+      /Action\s+Started db_ip on n1[^]*Downtime\s+db has been down for 6m 22s[^]*hb cleanup postgres\s+Events of n2 are missing/,
     );
     assertEquals(await page.locator("header + #incident + #warnings").count(), 1);
   },
@@ -185,7 +185,7 @@ browserTest("without JavaScript, the status page is complete and reloads itself"
   assertStringIncludes(await page.textContent("h1") ?? "", "web and db run on n1");
   assert(await page.isVisible("dl"));
   stage.document = CRITICAL_STATUS;
-  await page.locator("body.critical").waitFor({ timeout: 60_000 });
+  await page.locator("body.is-critical").waitFor({ timeout: 60_000 });
 });
 
 browserTest(

@@ -52,14 +52,13 @@ export const extendActiveNodeHistory = (
   snapshot: ClusterStatusSnapshot,
   now: WallTime,
   maxGap: Millis,
-): ActiveNodeHistory =>
-  snapshot.units.filter(canFailOver).slice(0, MAX_UNITS).map((unit) => {
-    const known = before.find(({ unit: name }) => name === unit.name)?.spans ?? [];
-    return {
-      unit: unit.name,
-      spans: withSpan(known, activeOrPromotedNodes(unit, snapshot), now, maxGap),
-    };
-  });
+): ActiveNodeHistory => {
+  const known = new Map(before.map(({ unit, spans }) => [unit, spans]));
+  return snapshot.units.filter(canFailOver).slice(0, MAX_UNITS).map((unit) => ({
+    unit: unit.name,
+    spans: withSpan(known.get(unit.name) ?? [], activeOrPromotedNodes(unit, snapshot), now, maxGap),
+  }));
+};
 
 /**
  * Returns false for a clone that is not promotable, because such a clone runs on all nodes and
@@ -99,7 +98,30 @@ function withSpan(
   const last = spans.at(-1);
   if (last === undefined || now - last.to > maxGap) return keepLatest([...spans, at(now, on)]);
   const extended = [...spans.slice(0, -1), { ...last, to: now }];
-  return isSame(last.on, on) ? extended : keepLatest([...extended, at(now, on)]);
+  if (isSame(last.on, on)) return extended;
+  return isHandover(extended, on)
+    ? [...extended.slice(0, -1), { ...last, to: now, on }]
+    : keepLatest([...extended, at(now, on)]);
+}
+
+/** The nodes report a move's stop and start this far apart, even if no request fails. */
+const HANDOVER: Millis = 1000;
+
+/** True if the last span is only the moment between two active nodes. */
+function isHandover(spans: readonly ActiveNodesTimeSpan[], on: ActiveNodesTimeSpan["on"]): boolean {
+  const [before, last] = [spans.at(-2), spans.at(-1)];
+  return before?.on?.length === 1 && on?.length === 1 && !isSame(before.on, on) &&
+    last?.from === before.to && last.on?.length !== 1 && last.to - last.from < HANDOVER;
+}
+
+/** When the unit was last active, or its record began. Null if it has no record. */
+export function inactiveSince(
+  history: ActiveNodeHistory,
+  name: string,
+): WallTime | null {
+  const spans = history.find(({ unit }) => unit === name)?.spans ?? [];
+  const active = spans.findLastIndex(({ on }) => on !== null && on.length > 0);
+  return spans[active + 1]?.from ?? spans[active]?.to ?? null;
 }
 
 const at = (now: WallTime, on: ActiveNodesTimeSpan["on"]): ActiveNodesTimeSpan => ({
@@ -112,3 +134,21 @@ const keepLatest = (spans: ActiveNodesTimeSpan[]): ActiveNodesTimeSpan[] => span
 
 const isSame = (one: ActiveNodesTimeSpan["on"], other: ActiveNodesTimeSpan["on"]): boolean =>
   one?.join("\n") === other?.join("\n");
+
+export interface Outage {
+  readonly from: WallTime;
+  /** Null while it lasts. */
+  readonly to: WallTime | null;
+}
+
+/** The periods in which a unit ran nowhere. A probe's unknown state does not end one. */
+export function outagesIn(spans: readonly ActiveNodesTimeSpan[]): readonly Outage[] {
+  const outages: Outage[] = [];
+  for (const span of spans) {
+    const continues = outages.at(-1)?.to === span.from && !span.on?.length;
+    if (!continues && span.on?.length !== 0) continue;
+    const { from } = continues ? outages.pop() as Outage : span;
+    outages.push({ from, to: span === spans.at(-1) ? null : span.to });
+  }
+  return outages;
+}

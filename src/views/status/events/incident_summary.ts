@@ -17,6 +17,8 @@ export interface IncidentSummary {
   readonly isPlanned: boolean;
   /** The services that became active, oldest first. */
   readonly recoveries: readonly Recovery[];
+  /** The resources whose operation or health check failed. */
+  readonly failed: readonly ResourceId[];
 }
 
 export interface Recovery {
@@ -84,6 +86,13 @@ export function summarizeIncident(events: readonly DescribedIncidentEvent[]): In
     downtime: shorten(events.flatMap((each) => downtimeOf(each, events, isPlanned) ?? [])),
     isPlanned,
     recoveries: recoveriesOf(events),
+    failed: [
+      ...new Set(
+        events.flatMap(({ event }) =>
+          event.kind === "operation" && !event.good ? event.resource : []
+        ),
+      ),
+    ],
   };
 }
 

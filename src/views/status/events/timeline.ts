@@ -126,18 +126,26 @@ export function narrateIncidents(
 export const narrateWithFailbacks: typeof narrateIncidents = (events, self) =>
   withFailbacks(findIncidents(events, self)).map(({ narrative }) => narrative);
 
-/** Returns the last failure or move. If there is none, returns the last join of a node. */
-export function narrateLatestIncident(
+/** Returns the last failure or move. If there is none, returns the last join or standby of a node. */
+export const narrateLatestIncident: typeof narrateLatestChange = (events, self) =>
+  narrateLatestChange(events, self) ?? narrateWithFailbacks(events, self).at(-1);
+
+/** Returns the last failure or move. */
+export const narrateLatestChange = (
   events: readonly EventWithRecordingNode[],
   self: NodeName,
-): IncidentNarrative | undefined {
-  const incidents = withFailbacks(findIncidents(events, self));
-  return (incidents.findLast(({ entries }) => !isPlainJoin(entries)) ?? incidents.at(-1))
+): IncidentNarrative | undefined =>
+  withFailbacks(findIncidents(events, self)).findLast(({ entries }) => !movesNothing(entries))
     ?.narrative;
-}
 
-/** Whether a node joined and at most started its clone instances, while nothing failed or moved. */
-function isPlainJoin(incident: readonly Entry[]): boolean {
+/** The text of a `setting` event is its only description. */
+const STANDBY_SETTING = /^\S+ is (in standby|online)$/;
+
+/** Whether a node joined or changed its standby, and at most its clone instances followed. */
+function movesNothing(incident: readonly Entry[]): boolean {
+  const isStandby = incident.some(({ event }) =>
+    event.kind === "setting" && STANDBY_SETTING.test(event.what)
+  );
   const isUneventful = (entry: Entry): boolean => {
     const { event } = entry;
     switch (event.kind) {
@@ -148,12 +156,17 @@ function isPlainJoin(incident: readonly Entry[]): boolean {
         return incident.some((other) => isStart(other) && other.wall >= entry.wall);
       case "peerLeft":
         return false;
+      case "operation":
+        // A service that the standby stops is active elsewhere afterwards, or blocked.
+        return isStart(entry) || !isSignificant(event) ||
+          (isStandby && event.good && event.action === "stop");
       default:
-        return isStart(entry) || !isSignificant(event);
+        return !isSignificant(event);
     }
   };
-  return incident.some(({ event }) => event.kind === "started" || event.kind === "peerAlive") &&
-    incident.every(isUneventful);
+  return incident.every(isUneventful) &&
+    (isStandby ||
+      incident.some(({ event }) => event.kind === "started" || event.kind === "peerAlive"));
 }
 
 /** Whether the entry is a step towards `serves`, which can also report a service that kept running. */

@@ -4,18 +4,23 @@
  * changes.
  */
 // deno-lint-ignore-file jsx-key -- the page is made as a string, and never updated here
-import type { Millis, WallTime } from "../../../model/mod.ts";
+import { formatMillis, type Millis, type WallTime } from "../../../model/mod.ts";
 import type { ClusterStatusSnapshot } from "../../../engine/node/mod.ts";
 import { ACTIVE_NODE_HISTORY_RETENTION_MS, type ActiveNodesTimeSpan } from "../events/activity.ts";
-import { formatElapsedTime } from "../format.ts";
+import { formatElapsedTime, joinWithAnd } from "../format.ts";
 import type { StatusRenderInput } from "../text/section.ts";
 import { Card } from "./card.tsx";
 
 /** The time axis advances in steps of this length, so that the page does not change constantly. */
-const STEP = 120_000;
+const STEP = 10_000;
+/** The latest span is current if it has been extended within this time. */
+const CURRENT = 60_000;
 
 /** The maximum number of timeline bars shown. More would make the section hard to read. */
 const MAX_STRIPS = 12;
+
+/** A clipped label would be misread, so it needs this share of a narrow bar. */
+const PERCENT_PER_LETTER = 3;
 
 const HOUR: Millis = 3_600_000;
 
@@ -74,7 +79,7 @@ export function ActiveNodeHistorySection({ screen: { document } }: { screen: Sta
           </span>
         ))}
         <span>
-          <i class="nowhere" /> stopped or split brain
+          <i class="nowhere" /> not running, or split brain
         </span>
         <span>
           <i class="unknown" /> unknown
@@ -102,12 +107,12 @@ function SpanBar({ span: { from, to, on }, next, end, length, unit, snapshot }: 
   const percent = (at: WallTime) => Math.max(0, Math.min(100, (at - start) / length * 100));
   // Extend the latest span to the right edge of the bar. That edge is the current time rounded up
   // to a multiple of `STEP`.
-  const until = next === undefined && end - to <= 2 * STEP ? end : to;
+  const until = next === undefined && end - to <= CURRENT ? end : to;
   const [x, width] = [percent(from), percent(until) - percent(from)];
   const isWrong = on.length === 0 || on.length > maxActiveNodes(unit, snapshot);
   const index = snapshot.nodes.filter(({ witness }) => !witness)
     .findIndex(({ name }) => name === on[0]);
-  const label = on.length === 0 ? "nowhere" : on.join(" + ");
+  const label = on.length === 0 ? "not running" : on.join(" + ");
   return (
     <svg x={`${x.toFixed(1)}%`} width={`${Math.max(0.2, width).toFixed(1)}%`}>
       <rect
@@ -115,7 +120,7 @@ function SpanBar({ span: { from, to, on }, next, end, length, unit, snapshot }: 
         width="100%"
         height="100%"
       />
-      {width > 3 && <text x="6" y="15">{label}</text>}
+      {width > PERCENT_PER_LETTER * (label.length + 1) && <text x="6" y="15">{label}</text>}
     </svg>
   );
 }
@@ -123,15 +128,16 @@ function SpanBar({ span: { from, to, on }, next, end, length, unit, snapshot }: 
 const maxActiveNodes = (name: string, { units }: ClusterStatusSnapshot): number =>
   units.find((unit) => unit.name === name)?.clone?.promotedMax || 1;
 
-/**
- * Describes a timeline bar for screen readers: which nodes were active and for how long, most
- * recent first.
- */
+/** Describes the last spans of a timeline bar for screen readers, the most recent first. */
 const ariaLabelOf = (unit: string, spans: readonly ActiveNodesTimeSpan[]): string =>
-  `${unit}: ${
-    spans.toReversed().slice(0, 5).map(({ from, to, on }) =>
-      `${on === null ? "unknown" : on.length === 0 ? "nowhere" : on.join(" and ")} for ${
-        formatElapsedTime(Math.round((to - from) / 60_000) * 60_000)
-      }`
-    ).join(", before that ")
-  }`;
+  `${unit}: ` + spans.toReversed().slice(0, 5).map(({ from, to, on }, age) => {
+    const state = on === null
+      ? "unknown"
+      : on.length === 0
+      ? "not running"
+      : `on ${joinWithAnd(on)}`;
+    // A screen reader may repeat a label that changes, so the current span has no seconds.
+    const minutes = Math.floor((to - from) / 60_000);
+    const current = minutes === 0 ? "less than a minute" : formatMillis(minutes * 60_000);
+    return `${state} for ${age === 0 ? current : formatElapsedTime(to - from)}`;
+  }).join(", before that ");

@@ -4,7 +4,16 @@
  */
 // deno-lint-ignore-file jsx-key -- the page is made as a string, and never updated here
 import { escapeUnprintable } from "../../../base/mod.ts";
-import { formatAbbreviatedList, formatShortDateTime, formatWallTime } from "../format.ts";
+import { type Millis, stripInstanceSuffix } from "../../../model/mod.ts";
+import type { StatusDocument } from "../document.ts";
+import { outagesIn } from "../events/activity.ts";
+import { allReportedResources } from "../queries.ts";
+import {
+  formatAbbreviatedList,
+  formatElapsedTime,
+  formatShortDateTime,
+  formatWallTime,
+} from "../format.ts";
 import type { LatestIncidentSummary } from "../events/incident.ts";
 import type { StatusRenderInput } from "../text/section.ts";
 
@@ -15,7 +24,9 @@ export function LatestIncidentSection(
   },
 ) {
   if (incident === null) return null;
-  const { from, cause, actions, downtime, missing } = incident;
+  const { from, cause, actions, failed, missing } = incident;
+  const downtime = downtimeOf(incident, document);
+  const uncleared = failed.filter((id) => hasFailure(id, document));
   if (cause === null && actions.length + downtime.length + missing.length === 0) return null;
   return (
     <section id="incident">
@@ -28,7 +39,21 @@ export function LatestIncidentSection(
       <ul class="rows">
         <Row label="Cause" lines={cause === null ? [] : [cause]} otherwise="Not recorded" />
         <Row label="Action" lines={actions} otherwise="None recorded" />
-        <Row label="Downtime" lines={downtime} otherwise="Not measured" />
+        <Row label="Downtime" lines={downtime} otherwise="None recorded" />
+        {failed.length > 0 && (
+          <li id="cleanup">
+            <b>Failure</b>{" "}
+            <div>
+              {uncleared.length === 0 && <p>Cleared</p>}
+              {uncleared.slice(0, MAX_LINES).map((id) => (
+                <p>
+                  After you have fixed the cause, run{" "}
+                  <code>hb cleanup {stripInstanceSuffix(id)}</code>
+                </p>
+              ))}
+            </div>
+          </li>
+        )}
       </ul>
       <p>
         {missing.length > 0 &&
@@ -37,6 +62,34 @@ export function LatestIncidentSection(
       </p>
     </section>
   );
+}
+
+const MAX_LINES = 5;
+/** An outage belongs to an incident that is at most this far away. */
+const MARGIN: Millis = 2000;
+
+const hasFailure = (id: string, { snapshot }: StatusDocument): boolean =>
+  allReportedResources(snapshot).some(({ resource, here }) =>
+    resource.id === id && (here.failcount > 0 || here.lastFailure !== null)
+  );
+
+/** The events show an outage only if it began and ended in the incident. The history has the others. */
+function downtimeOf(
+  { from, to, downtime }: LatestIncidentSummary,
+  { activity, madeAt }: StatusDocument,
+): readonly string[] {
+  const others = activity.flatMap(({ unit, spans }) => {
+    const outage = outagesIn(spans)
+      .findLast((one) => one.from <= to + MARGIN && (one.to ?? Infinity) >= from - MARGIN);
+    if (outage === undefined) return [];
+    if (outage.to === null) {
+      return `${unit} has been down for ${formatElapsedTime(madeAt - outage.from)}`;
+    }
+    return downtime.some((line) => line.startsWith(`${unit} `))
+      ? []
+      : `${unit} was down for ${formatElapsedTime(outage.to - outage.from)}`;
+  });
+  return [...downtime, ...others.slice(0, MAX_LINES)];
 }
 
 const Row = (

@@ -56,7 +56,7 @@
       for (const { id, open } of document.querySelectorAll("details")) isOpen.set(id, open);
       restoreFolds(body);
       patchChildren($("main"), body);
-      document.body.className = update.state;
+      document.body.className = `is-${update.state}`;
       Object.assign(fresh, { title: update.title, icon: update.icon });
     }
     show();

@@ -3,14 +3,13 @@
  * readers.
  */
 import type { CrmMonRowSeverity } from "../../crm_mon/mod.ts";
-import type { StatusHeadline } from "../headline.ts";
 import type { Severity } from "../../../model/mod.ts";
 
-export type StatusIconKind = CrmMonRowSeverity | "note";
+export type StatusIconKind = CrmMonRowSeverity | "note" | "arrow";
 
 /**
  * The SVG path of each status icon, in a 16×16 box: a circle with a tick (good), a triangle
- * (moving), an octagon with a cross (bad), a ring (off) and two bars (note).
+ * (moving), an octagon with a cross (bad), a ring (off), two bars (note) and an arrow.
  */
 const SHAPES: Readonly<Record<StatusIconKind, string>> = {
   good: "M8 0a8 8 0 1 0 0 16A8 8 0 0 0 8 0M7 12 3 8l1.5-1.5L7 9l4.5-4.5L13 6z",
@@ -19,6 +18,7 @@ const SHAPES: Readonly<Record<StatusIconKind, string>> = {
     "M5 0h6l5 5v6l-5 5H5l-5-5V5zM8 6.5 5.5 4 4 5.5 6.5 8 4 10.5 5.5 12 8 9.5l2.5 2.5L12 10.5 9.5 8 12 5.5 10.5 4z",
   off: "M8 1a7 7 0 1 0 0 14A7 7 0 0 0 8 1m0 2a5 5 0 1 1 0 10A5 5 0 0 1 8 3",
   note: "M2 1h12v14H2zM5 4v8h2V4zM9 4v8h2V4z",
+  arrow: "M1 6h7V2l7 6-7 6v-4H1z",
 };
 
 export const StatusIcon = ({ tone }: { tone: StatusIconKind }) => (
@@ -38,13 +38,6 @@ export const StatusIconSymbols = () => (
   </svg>
 );
 
-export const HEADLINE_ICON_KINDS: Readonly<Record<StatusHeadline["state"], StatusIconKind>> = {
-  ok: "good",
-  maintenance: "note",
-  warning: "moving",
-  critical: "bad",
-};
-
 export const SEVERITY_ICON_KINDS: Readonly<Record<Severity, StatusIconKind>> = {
   critical: "bad",
   warning: "moving",
@@ -57,6 +50,7 @@ const ICON_COLOURS: Readonly<Record<StatusIconKind, string>> = {
   bad: "#d0342c",
   off: "#7a828e",
   note: "#3f78c9",
+  arrow: "#7a828e",
 };
 
 /** Returns the favicon as a data URL. */

@@ -1,5 +1,6 @@
 /** A card for each node, with its state, its resources and its roles. */
 // deno-lint-ignore-file jsx-key -- the page is made as a string, and never updated here
+import { escapeUnprintable } from "../../../base/mod.ts";
 import {
   type NodeRow,
   nodeRowSeverity,
@@ -9,6 +10,8 @@ import {
 import { isReadyToTakeOver } from "../warnings/failover.ts";
 import { isInLocalClusterPartition } from "../queries.ts";
 import type { StatusRenderInput } from "../text/section.ts";
+import { countWithNoun } from "../format.ts";
+import { Fold } from "./card.tsx";
 import { StatusIcon } from "./marks.tsx";
 
 /** The maximum number of resources that a node's card on the status page lists by name. */
@@ -43,6 +46,11 @@ function Node({ row, screen: { rows, document } }: NodeCardProps) {
     ...node?.votes === 1 || node === undefined ? [] : [`${node.votes} votes`],
   ];
   const isUnready = node !== undefined && isReadyToTakeOver(node, document) === false;
+  const attributes = Object.entries({
+    ...node?.attributes.permanent,
+    ...node?.attributes.transient,
+  })
+    .toSorted(([one], [other]) => one < other ? -1 : 1);
   const condition = nodeRowSeverity(row);
   return (
     <li id={`node-${row.name}`} class={`card ${condition}`}>
@@ -61,6 +69,13 @@ function Node({ row, screen: { rows, document } }: NodeCardProps) {
           : "resource state unknown"}
       </p>
       {duties.length > 0 && <small>{duties.join(" · ")}</small>}
+      {attributes.length > 0 && (
+        <Fold id={`attributes-${row.name}`} summary={countWithNoun(attributes.length, "attribute")}>
+          <ul>
+            {attributes.map(([name, value]) => <li>{escapeUnprintable(`${name}: ${value}`)}</li>)}
+          </ul>
+        </Fold>
+      )}
     </li>
   );
 }

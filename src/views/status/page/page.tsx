@@ -8,11 +8,10 @@
 import { createHash } from "node:crypto";
 import { raw } from "hono/html";
 import { FAILURE_SCENARIO_DESCRIPTIONS, summarizeGuarantee } from "../../../config/mod.ts";
-import { MAINTENANCE_BANNER } from "../../crm_mon/mod.ts";
 import { escapeUnprintable } from "../../../base/mod.ts";
 import type { Millis, WallTime } from "../../../model/mod.ts";
 import type { StatusDocument } from "../document.ts";
-import { countWithNoun, formatQuorumVotes, formatWallTime } from "../format.ts";
+import { countWithNoun, formatWallTime } from "../format.ts";
 import { type StatusHeadline, statusHeadlineOf } from "../headline.ts";
 import type { LatestIncidentSummary } from "../events/incident.ts";
 import { selectStatusSections } from "../text/screen.ts";
@@ -32,20 +31,14 @@ import {
   type StatusSectionRenderer,
 } from "../text/section.ts";
 import { foldConditions, type FoldedCondition, worstSeverityOf } from "../warnings/causes.ts";
-import { crmMonMixedVersionLabel } from "../warnings/versions.ts";
 import { statusWarningsOf } from "../warnings/warnings.ts";
 import { ActiveNodeHistorySection } from "./activity.tsx";
+import { Banner, BANNER_ICONS, type BannerState, bannerStateOf } from "./banner.tsx";
 import { Fold } from "./card.tsx";
 import { EventsSection } from "./events.tsx";
 import { LatestIncidentSection } from "./incident.tsx";
 import { LinksSection } from "./links.tsx";
-import {
-  faviconOf,
-  HEADLINE_ICON_KINDS,
-  SEVERITY_ICON_KINDS,
-  StatusIcon,
-  StatusIconSymbols,
-} from "./marks.tsx";
+import { faviconOf, SEVERITY_ICON_KINDS, StatusIcon, StatusIconSymbols } from "./marks.tsx";
 import { NodesSection } from "./nodes.tsx";
 import { ResourcesSection } from "./resources.tsx";
 import SCRIPT from "./live.js" with { type: "text" };
@@ -103,7 +96,7 @@ export function renderStatusPageHtml(
         <link rel="icon" href={icon} />
         <style>{raw(STYLE)}</style>
       </head>
-      <body class={state} data-version={document.version}>
+      <body class={`is-${state}`} data-version={document.version}>
         <StatusIconSymbols />
         <p id="stale" hidden>
           <b role="alert"></b> <span></span>
@@ -114,7 +107,7 @@ export function renderStatusPageHtml(
           {document.version}
         </p>
         <main>
-          <Main screen={screen} headline={headline} incident={incident} />
+          <Main screen={screen} headline={headline} state={state} incident={incident} />
         </main>
         {isLive && <script>{raw(SCRIPT)}</script>}
       </body>
@@ -128,7 +121,7 @@ export interface StatusPageUpdate {
   readonly version: string;
   /** The time at which the status was generated, formatted for display. */
   readonly time: string;
-  readonly state: string;
+  readonly state: BannerState;
   readonly title: string;
   readonly icon: string;
   /** The HTML inside `main`. */
@@ -142,11 +135,14 @@ export function renderStatusPageUpdate(
   const screen = buildStatusRenderInput(whole, FLAGS, {});
   const { document } = screen;
   const headline = statusHeadlineOf(document);
+  const { state, title, icon } = tabAppearance(headline, document);
   return {
     version: document.version,
     time: formatTimeAndZone(document.madeAt),
-    ...tabAppearance(headline, document),
-    main: String(<Main screen={screen} headline={headline} incident={incident} />),
+    state,
+    title,
+    icon,
+    main: String(<Main screen={screen} headline={headline} state={state} incident={incident} />),
   };
 }
 
@@ -159,34 +155,41 @@ function formatTimeAndZone(wall: WallTime, timeZone?: string): string {
 
 /** Returns the state, title and favicon, which show the status even in a background tab. */
 function tabAppearance(
-  { state, clauses }: StatusHeadline,
-  { snapshot }: StatusDocument,
+  headline: StatusHeadline,
+  document: StatusDocument,
 ): Pick<StatusPageUpdate, "state" | "title" | "icon"> {
+  const [state, { clauses }, { snapshot }] = [
+    bannerStateOf(headline, document),
+    headline,
+    document,
+  ];
   return {
     state,
     title: escapeUnprintable(`${state.toUpperCase()}: ${snapshot.cluster}: ${clauses[0]}`),
-    icon: faviconOf(HEADLINE_ICON_KINDS[state]),
+    icon: faviconOf(BANNER_ICONS[state]),
   };
 }
 
 interface PageProps {
   readonly screen: StatusRenderInput;
   readonly headline: StatusHeadline;
+  readonly state: BannerState;
+  readonly incident: LatestIncidentSummary | null;
 }
 
 /** For this long, the page opens with an incident that nobody planned. */
 const RECENT: Millis = 3_600_000;
 
 function Main(
-  { screen, headline, incident }: PageProps & { readonly incident: LatestIncidentSummary | null },
+  { screen, headline, state, incident }: PageProps,
 ) {
   const summary = <LatestIncidentSection screen={screen} incident={incident} />;
   const isNews = incident?.isPlanned === false && screen.document.madeAt - incident.from < RECENT;
   return (
     <>
-      <Banner screen={screen} headline={headline} />
+      <Banner document={screen.document} headline={headline} state={state} />
       {isNews && summary}
-      <Warnings screen={screen} />
+      <Warnings document={screen.document} state={state} />
       <NodesSection screen={screen} />
       <div class="columns">
         <div>
@@ -207,45 +210,12 @@ function Main(
   );
 }
 
-/**
- * Separates the parts of the headline sentence. It is hidden if the next part begins a new line.
- */
-const CLAUSE_SEPARATOR = "; ";
-
-function Banner({ screen: { document }, headline: { state, clauses } }: PageProps) {
-  const { snapshot } = document;
-  const { quorum } = snapshot;
-  const mixed = crmMonMixedVersionLabel(snapshot);
-  return (
-    <header>
-      <StatusIcon tone={HEADLINE_ICON_KINDS[state]} />
-      <div>
-        <p class="word">
-          {state.toUpperCase()} <span>{snapshot.cluster}</span>
-        </p>
-        <h1>
-          <b title={clauses[0]}>{clauses[0]}</b>
-          {clauses.length > 1 && (
-            <>
-              <i>{CLAUSE_SEPARATOR}</i>
-              <span>{clauses.slice(1).join(CLAUSE_SEPARATOR)}</span>
-            </>
-          )}
-        </h1>
-        <p>
-          {quorum.held ? "Quorum" : <b>NO quorum</b>}: {formatQuorumVotes(quorum)}
-          {mixed && `, ${mixed}partition`}
-        </p>
-        {snapshot.maintenance && (
-          <p>{MAINTENANCE_BANNER[0].trim()} {MAINTENANCE_BANNER[1].trim()}</p>
-        )}
-      </div>
-    </header>
+function Warnings({ document, state }: { document: StatusDocument; state: BannerState }) {
+  // These only repeat that a service is moving.
+  const shown = statusWarningsOf(document).filter(({ code }) =>
+    state !== "moving" || (code !== "not_running" && code !== "resource_blocked")
   );
-}
-
-function Warnings({ screen: { document } }: { screen: StatusRenderInput }) {
-  const warnings = foldConditions(statusWarningsOf(document), document);
+  const warnings = foldConditions(shown, document);
   if (warnings.length === 0) return null;
   return (
     <section id="warnings">

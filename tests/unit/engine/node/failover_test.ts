@@ -259,7 +259,7 @@ Deno.test("if a standby would fail to start a resource or has no carrier, the st
   for (const [rig, cause] of [[broken, ""], [unplugged, "n2 has lost connectivity; "]] as const) {
     const document = status(rig);
     assertEquals(states(document), ["web unready n2"]);
-    assertEquals(headline(document), `${cause}web runs on n1; n2 is NOT ready to take over`);
+    assertEquals(headline(document), `web runs on n1; ${cause}n2 is NOT ready to take over`);
     assertMatch(nagiosResultOf(document).line, /^CLUSTER WARN: .*Failover at risk: web/);
   }
 });

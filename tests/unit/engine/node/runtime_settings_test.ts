@@ -258,13 +258,13 @@ Deno.test("every node logs each command and its user exactly once, even across a
   const expected = [
     {
       kind: "setting" as const,
-      what: "web has target role stopped",
+      what: "web is disabled",
       by: N1,
       user: "alice (uid 1001)",
     },
     {
       kind: "setting" as const,
-      what: "web has target role stopped",
+      what: "web is disabled",
       by: N1,
       user: "bob (uid 1002)",
     },

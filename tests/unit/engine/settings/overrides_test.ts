@@ -154,7 +154,7 @@ Deno.test("the log describes each change to a target role, managed flag, restart
       describeRuntimeSettingChange(key, value)
     );
   assertEquals(described({ kind: "target", name: "web", value: "stopped" }), [
-    "web has target role stopped",
+    "web is disabled",
   ]);
   assertEquals(described({ kind: "managed", name: "web", value: false }), ["web is unmanaged"]);
   assertEquals(described({ kind: "restart", name: "web", value: "*" }), ["restart web"]);
@@ -169,7 +169,7 @@ Deno.test("the log describes each change to a target role, managed flag, restart
       "web is enabled",
       "web is managed",
       null,
-      "cluster maintenance mode follows cluster.toml",
+      "the cluster is not in maintenance",
       "n2 is no longer in maintenance",
     ],
   );

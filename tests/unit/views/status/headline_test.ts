@@ -75,7 +75,7 @@ const CASES: readonly (readonly [string, StatusDocument, string, string])[] = [
     "a fenced peer",
     statusDocumentOf({ nodes: [localNodeView(), { ...silent, stopEvidence: "fenced" }] }),
     "warning",
-    "n2 is offline; web runs on n1",
+    "web runs on n1; n2 is offline",
   ],
   [
     "an unreachable standby",
@@ -84,7 +84,7 @@ const CASES: readonly (readonly [string, StatusDocument, string, string])[] = [
       quorum: { held: true, votes: 1, of: 2, waitsFor: [] },
     }, failover("impossible", null)),
     "warning",
-    "n2 is unreachable; web runs on n1; no node is ready to take over",
+    "web runs on n1; n2 is unreachable; no node is ready to take over",
   ],
   [
     "an ongoing split brain",
@@ -114,7 +114,7 @@ const CASES: readonly (readonly [string, StatusDocument, string, string])[] = [
       units: [unitViewOf(webResourcesOn(reportOnNode(n1, "stopped")), { holder: null })],
     }),
     "critical",
-    "n1 has NO quorum, only 1 of 3 votes; the state of web is unknown; n2 is unreachable",
+    "the state of web is unknown; n1 has NO quorum, only 1 of 3 votes; n2 is unreachable",
   ],
   [
     "a blocked group",
@@ -134,7 +134,7 @@ const CASES: readonly (readonly [string, StatusDocument, string, string])[] = [
       wishes: { ...NO_RUNTIME_RESOURCE_OVERRIDES, maintenance: true },
     }),
     "maintenance",
-    "maintenance mode: resource management is disabled; web runs on n1",
+    "web runs on n1; maintenance mode: resource management is disabled",
   ],
 ];
 
@@ -143,7 +143,7 @@ for (const [name, document, state, sentence] of CASES) {
     const page = renderStatusPageHtml(document, "UTC");
     const heading = /<h1>(.*?)<\/h1>/.exec(page)?.[1]?.replace(/<[^>]+>/g, "");
     assertEquals(heading, sentence);
-    assertStringIncludes(page, `<body class="${state}"`);
+    assertStringIncludes(page, `<body class="is-${state}"`);
     assertMatch(page, new RegExp(`<title>${state.toUpperCase()}: shop: `));
   });
 }

@@ -3,7 +3,7 @@
  * if it was measured.
  */
 import { assertEquals, assertMatch } from "@std/assert";
-import { asNodeName } from "../../../../src/model/mod.ts";
+import { asNodeName, asResourceId } from "../../../../src/model/mod.ts";
 import {
   buildClusterEventTimeline,
   narrateIncidents,
@@ -59,6 +59,8 @@ Deno.test("a restart outside of hb is an incident, and names its node", async ()
 Deno.test("if a node is declared dead, the incident summary gives the maximum downtime and notes that the node's events are missing", async () => {
   assertEquals(await incidentOf([[5000, DEAD], [5100, operation("start")], [5200, SERVES]]), {
     from: 2000,
+    to: 5200,
+    failed: [],
     cause: "n2 was declared dead after 3s without heartbeats",
     actions: ["Started vip on n1"],
     downtime: ["web was down for up to 3.2s after the last heartbeat from n2"],
@@ -75,6 +77,8 @@ Deno.test("the incident summary names a resource failure as the cause, rather th
   );
   assertEquals(incident, {
     from: 900,
+    to: 1200,
+    failed: [asResourceId("vip")],
     cause: "vip failed on n2: monitor returned 'error'",
     actions: ["Stopped vip on n2", "Started vip on n1"],
     downtime: ["web was down for at least 200ms after the failure of vip was detected"],

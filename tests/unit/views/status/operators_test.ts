@@ -195,7 +195,7 @@ Deno.test("a time-limited runtime setting is shown as expired until the cluster 
   ]);
 });
 
-Deno.test("the HTML status page shows clones, disabled groups and the maintenance banner in the same words as the text status", () => {
+Deno.test("the HTML status page shows clones and disabled groups in the words of the text status, and maintenance mode", () => {
   const page = renderStatusPageHtml(
     statusDocumentOf({ nodes: THREE_NODE_VIEWS, units: CLONE_VIEWS, maintenance: true }),
     "UTC",
@@ -204,7 +204,7 @@ Deno.test("the HTML status page shows clones, disabled groups and the maintenanc
   assertMatch(page, / Promoted <span class="good">n2<\/span>/);
   assertMatch(page, / Unpromoted <span class="good">n1<\/span>/);
   assertStringIncludes(page, '<span class="bad">FAILED n2</span>');
-  assertStringIncludes(page, "*** Resource management is DISABLED ***");
+  assertStringIncludes(page, "maintenance mode: resource management is disabled");
   assertStringIncludes(
     renderStatusPageHtml(STATUS_WITH_OVERRIDES, "UTC"),
     "Resource Group: web (disabled)",

@@ -1,0 +1,169 @@
+/**
+ * Whether clients are served, for each service as cluster.toml lists it.
+ *
+ * The conditions cannot tell that. They decide whom to page, so they excuse an outage in maintenance
+ * mode, and are critical in the middle of a planned move.
+ */
+import {
+  isHealthCheckFailing,
+  type Millis,
+  type NodeName,
+  virtualIpConnectivityOf,
+} from "../../model/mod.ts";
+import type { ClusterStatusSnapshot, ResourceView, UnitView } from "../../engine/node/mod.ts";
+import type { StatusDocument } from "./document.ts";
+import { activeOrPromotedNodes, inactiveSince } from "./events/activity.ts";
+import { joinWithAnd } from "./format.ts";
+import {
+  activeResourceStatesOf,
+  disabledUnitOf,
+  isAnyResourceBusy,
+  isNodeUp,
+  isTargetRoleStopped,
+  nodesIfAllInStandby,
+  splitBrainUnits,
+  withStatelessMembers,
+} from "./queries.ts";
+import { sharedPageErrorOf } from "./warnings/page_errors.ts";
+
+export type ServiceState =
+  | { readonly kind: "served"; readonly unit: UnitView; readonly on: readonly string[] }
+  | {
+    /** `moving` is planned work, such as a move or a start. `stopped` is deliberate. */
+    readonly kind: "down" | "unknown" | "moving" | "stopped";
+    readonly text: string;
+    readonly commands?: readonly string[];
+  };
+
+export function serviceStatesOf(document: StatusDocument): readonly ServiceState[] {
+  const { snapshot } = document;
+  const members = new Set(snapshot.units.flatMap(({ statelessClones }) => statelessClones ?? []));
+  const split = new Set(splitBrainUnits(snapshot).map(({ unit }) => unit));
+  const isBusy = isAnyResourceBusy(snapshot);
+  return snapshot.units.filter(({ name }) => !members.has(name)).map((unit): ServiceState => {
+    const on = activeOrPromotedNodes(unit, snapshot);
+    const { name } = unit;
+    if (on === null) return { kind: "unknown", text: `the state of ${name} is unknown` };
+    if (split.has(unit)) {
+      return { kind: "down", text: `SPLIT BRAIN: ${name} runs on ${joinWithAnd(on)}` };
+    }
+    return on.length > 0 ? whileActive(unit, on, snapshot) : whileInactive(unit, document, isBusy);
+  });
+}
+
+/** The nodes on which one of these resources fails its check. */
+export const failingNodesOf = (
+  unit: Pick<UnitView, "resources">,
+  snapshot: ClusterStatusSnapshot,
+): readonly NodeName[] => [
+  ...new Set([
+    ...unit.resources.flatMap((one) => sharedPageErrorOf(one, snapshot)?.nodes ?? []),
+    ...activeResourceStatesOf(unit, snapshot).filter(isHealthCheckFailing).map(({ node }) => node),
+  ]),
+];
+
+function whileActive(
+  unit: UnitView,
+  on: readonly string[],
+  snapshot: ClusterStatusSnapshot,
+): ServiceState {
+  const whole = withStatelessMembers(unit, snapshot);
+  const where = `${unit.name} runs on ${joinWithAnd(on)}`;
+  const missing = whole.resources.slice(unit.resources.length).find((one) => isMissing(one, on));
+  if (missing !== undefined) return withoutMember(missing, where);
+  const failing: readonly string[] = failingNodesOf(whole, snapshot);
+  if (on.every((node) => failing.includes(node))) {
+    return { kind: "down", text: `${unit.name} fails its health check on ${joinWithAnd(failing)}` };
+  }
+  const isCutOff = snapshot.nodes.filter(({ name }) => on.includes(name)).every(({ attributes }) =>
+    unit.resources.some(({ id }) => virtualIpConnectivityOf(id, attributes.transient) === "none")
+  );
+  return isCutOff
+    ? { kind: "down", text: `${where}, but clients cannot reach its virtual IP` }
+    : { kind: "served", unit, on };
+}
+
+/** A constraint may keep a stateless member off the active node, which is no fault. */
+function isMissing({ on: reports }: ResourceView, on: readonly string[]): boolean {
+  const here = reports.filter(({ node }) => on.includes(node));
+  return here.every(({ state }) => state !== "started" && state !== "unknown") &&
+    (here.some(({ lastFailure, busy }) => lastFailure !== null || busy === "start") ||
+      reports.every(({ state }) => state !== "started"));
+}
+
+function withoutMember(member: ResourceView, where: string): ServiceState {
+  const { id, on } = member;
+  if (isTargetRoleStopped(member)) {
+    return { kind: "stopped", text: `${id} is stopped; ${where}`, commands: [`hb start ${id}`] };
+  }
+  const isFirstStart = on.some(({ busy }) => busy === "start") &&
+    on.every(({ lastFailure }) => lastFailure === null);
+  return isFirstStart
+    ? { kind: "moving", text: `${where}, and ${id} is starting` }
+    : { kind: "down", text: `${where}, but ${id} is not running there` };
+}
+
+function whileInactive(unit: UnitView, document: StatusDocument, isBusy: boolean): ServiceState {
+  const { snapshot } = document;
+  const { name, lacks } = unit;
+  const member = unit.resources.find(isTargetRoleStopped);
+  const own = isTargetRoleStopped(unit) ? name : member?.id;
+  const disabled = own ?? (lacks === null ? null : disabledUnitOf(lacks, snapshot));
+  if (disabled !== null) {
+    const because = disabled === name ? "" : ` because it depends on ${disabled}`;
+    const commands = [`hb start ${disabled}`];
+    return { kind: "stopped", text: `${name} is stopped${because}`, commands };
+  }
+  const standbys = nodesIfAllInStandby(snapshot);
+  const resume = snapshot.maintenance ? ["hb maintenance off"] : [];
+  if (standbys.length > 0) {
+    const verb = standbys.length === 1 ? "is" : "are";
+    return {
+      kind: "down",
+      text: `${name} is not running: ${joinWithAnd(standbys)} ${verb} in standby`,
+      commands: [...resume, `hb online ${standbys[0]}`],
+    };
+  }
+  const start = activeResourceStatesOf(unit, snapshot).find(({ busy }) => STARTS.has(busy));
+  const starting = start && `${name} is starting on ${start.node}`;
+  return isMoving(unit, document, isBusy)
+    ? { kind: "moving", text: starting ?? `${name} is moving` }
+    : { kind: "down", text: starting ?? whyNotRunning(unit, snapshot), commands: resume };
+}
+
+const STARTS: ReadonlySet<unknown> = new Set(["start", "promote", "migrate_from"]);
+
+/** Planned work has stalled if it takes longer than this, with and without a running operation. */
+const STALLED = { busy: 60_000, idle: 5000 } as const;
+/** A failure explains an outage that begins this much later. */
+const REACTION: Millis = 15_000;
+
+function isMoving(unit: UnitView, document: StatusDocument, isBusy: boolean): boolean {
+  const { snapshot, madeAt, deadtime, activity } = document;
+  if (unit.maintenance || !snapshot.quorum.held || (unit.blocked !== null && !isBusy)) return false;
+  const since = inactiveSince(activity, unit.name);
+  const hasBegun = unit.resources.flatMap(({ on }) => on).some(({ state, history }) =>
+    state === "started" || history.some(({ action }) => action === "stop")
+  );
+  if (!isBusy && (since === null || !hasBegun)) return false;
+  const lasted = madeAt - (since ?? madeAt);
+  const hasFailed = withStatelessMembers(unit, snapshot).resources.flatMap(({ on }) => on)
+    .some(({ lastFailure }) => lastFailure && madeAt - lastFailure.wall < lasted + REACTION);
+  const hasLostNode = snapshot.nodes.some((node) =>
+    !isNodeUp(node) && node.because !== "left" &&
+    (node.heardAgo ?? Infinity) < lasted + deadtime + REACTION
+  );
+  return !hasFailed && !hasLostNode && lasted < STALLED[isBusy ? "busy" : "idle"];
+}
+
+function whyNotRunning(unit: UnitView, snapshot: ClusterStatusSnapshot): string {
+  const { name, blocked, resources } = unit;
+  if (blocked !== null) {
+    // The list of warnings has the remedy, which follows the reasons.
+    return `${name} is not running: ${blocked.replace(/; [^;]*\brun: .*$/s, "")}`;
+  }
+  const failed = resources.find(({ on }) => on.some(({ state }) => state === "failed"));
+  if (failed !== undefined) return `${name} is not running: ${failed.id} has failed`;
+  const isPartial = activeResourceStatesOf(unit, snapshot).length > 0;
+  return isPartial ? `${name} is only partly running` : `${name} is not running`;
+}
