@@ -128,6 +128,8 @@ export const backNetwork = (number: number, route = "dev eth9 src 10.9.0.#"): Sh
 export const naming = (key: string, hash: string): ShellReplies => ({
   "\nexpand /etc/nginx/nginx.conf": "/etc/nginx/nginx.conf\0/etc/nginx/nginx.conf\0\0\0",
   "read_files true /etc/nginx/nginx.conf": `/etc/nginx/nginx.conf\0ssl_certificate ${key};\0\0\0`,
+  "%U %G %m %p": ["/", "/etc", "/etc/nginx"].map((path) => `d 0 0 755 ${path}\0\0`).join("") +
+    "f 0 0 644 /etc/nginx/nginx.conf\0\0",
   "-maxdepth 0 -printf '\\''%y": "",
   '[ -d "$compared" ]': `${key}\0`,
   [`sh ${key} -maxdepth`]: `f 0 1 0 644 ${key}`,

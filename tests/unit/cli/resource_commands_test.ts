@@ -336,12 +336,12 @@ Deno.test("hb failcount filters by resource, group and node, and rejects an unkn
   ]]);
 });
 
-Deno.test("hb start fails immediately if a dependency has the target role Stopped", async () => {
+Deno.test("hb start fails immediately if a dependency is disabled", async () => {
   const lacking = statusDocumentOf({
     units: [web([reportOnNode(n1, "stopped"), reportOnNode(n2, "stopped")], { lacks: "dbs" })],
   });
   const { code, complaints } = await order("start web", { documents: [lacking] });
   assertEquals([code, complaints], [1, [
-    "Cannot start web: it depends on dbs, whose target role is stopped; first run: hb start dbs",
+    "Cannot start web: it depends on dbs, which is disabled; first run: hb start dbs",
   ]]);
 });

@@ -1,5 +1,4 @@
 /** The banner, whose colour shows whether clients are served. The tab's title and icon repeat it. */
-// deno-lint-ignore-file jsx-key -- the page is made as a string, and never updated here
 import { crmMonMixedVersionLabel } from "../warnings/versions.ts";
 import type { ConditionCode } from "../../../model/mod.ts";
 import type { StatusDocument } from "../document.ts";
