@@ -65,6 +65,14 @@ Deno.test("hb stop of a site leaves the server that it only uses", async () => {
   assertEquals(rig.runsOn(n1).toSorted(), ["nginx", "shop", "vip"]);
 });
 
+Deno.test("the addresses stop with their server, and that pages nobody", async () => {
+  const rig = new SitesRig().settled();
+  await hb(rig, n1, "stop web");
+  rig.during(40_000);
+  assertEquals(rig.holders, "none none");
+  assertMatch(rig.nagios(), /^CLUSTER OK.*stopped web, which also stops blog/);
+});
+
 Deno.test("hb ban warns if the address would go to a node without its server", async () => {
   const rig = new SitesRig().settled().make("nginx", "dead", n2);
   rig.during(5000);

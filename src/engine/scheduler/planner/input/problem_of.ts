@@ -1,14 +1,18 @@
 /** States the scheduler's problem for a running cluster. */
 import {
+  backingsOf,
   type ClusterNodeState,
   type ColocationConstraint,
+  effectiveMetaAttributes,
   isFailbackAllowed,
   isFencingEnabled,
   isIpAddressAgent,
   isWitness,
   type LocationConstraint,
+  namesOfUnit,
   preferredNodeScoresOf,
   rankingColocationsOf,
+  resourceHierarchyByName,
 } from "../../../../model/mod.ts";
 import type { Host, Problem } from "../../problem.ts";
 import { finished } from "../../solve.ts";
@@ -97,10 +101,21 @@ export function* problemInStages(
  * A ranking colocation has no score, because the levels decide (`levels.ts`). It remains mandatory
  * for a single instance that follows the service in its group, and so may need it.
  */
-function colocationsToEnforce({ config, units }: ScheduleInput): readonly ColocationConstraint[] {
+function colocationsToEnforce(input: ScheduleInput): readonly ColocationConstraint[] {
+  const { config, units, wishes } = input;
   const ranking = rankingColocationsOf(config);
+  if (ranking.size === 0) return config.colocations;
+  const parts = resourceHierarchyByName(config);
+  // An address stops with its last server, or its check would turn a deliberate stop into an alarm.
+  const isStoppedServer = (one: ColocationConstraint): boolean => {
+    const servers = backingsOf(one.resource, config).filter(({ role }) => role === "server");
+    return servers.some(({ unit }) => namesOfUnit(unit).includes(one.with)) &&
+      servers.flatMap(({ id }) => parts.get(id) ?? []).every((part) =>
+        effectiveMetaAttributes(part, config.defaults, wishes).targetRole === "stopped"
+      );
+  };
   return config.colocations.flatMap((one) => {
-    if (!ranking.has(one)) return one;
+    if (!ranking.has(one) || isStoppedServer(one)) return one;
     const single = units.find(({ name }) => name === one.resource)?.members
       .find(({ id, agent }) => !isIpAddressAgent(agent) && !one.earlierMembers?.includes(id));
     return [{ ...one, score: 0 }, ...single ? [{ ...one, resource: single.id }] : []];
