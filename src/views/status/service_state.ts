@@ -4,13 +4,8 @@
  * The conditions cannot tell that. They decide whom to page, so they excuse an outage in maintenance
  * mode, and are critical in the middle of a planned move.
  */
-import {
-  isHealthCheckFailing,
-  type Millis,
-  type NodeName,
-  virtualIpConnectivityOf,
-} from "../../model/mod.ts";
-import type { ClusterStatusSnapshot, ResourceView, UnitView } from "../../engine/node/mod.ts";
+import type { Millis } from "../../model/mod.ts";
+import type { ClusterStatusSnapshot, UnitView } from "../../engine/node/mod.ts";
 import type { StatusDocument } from "./document.ts";
 import { activeOrPromotedNodes, inactiveSince } from "./events/activity.ts";
 import { joinWithAnd } from "./format.ts";
@@ -24,7 +19,7 @@ import {
   splitBrainUnits,
   withStatelessMembers,
 } from "./queries.ts";
-import { sharedPageErrorOf } from "./warnings/page_errors.ts";
+import { faultOf, missingMembersOf, wantedPartOf } from "./service_fault.ts";
 
 export type ServiceState =
   | { readonly kind: "served"; readonly unit: UnitView; readonly on: readonly string[] }
@@ -40,67 +35,25 @@ export function serviceStatesOf(document: StatusDocument): readonly ServiceState
   const members = new Set(snapshot.units.flatMap(({ statelessClones }) => statelessClones ?? []));
   const split = new Set(splitBrainUnits(snapshot).map(({ unit }) => unit));
   const isBusy = isAnyResourceBusy(snapshot);
-  return snapshot.units.filter(({ name }) => !members.has(name)).map((unit): ServiceState => {
+  const spans = new Map(document.activity.map(({ unit, spans }) => [unit, spans]));
+  return snapshot.units.filter(({ name }) => !members.has(name)).map((whole): ServiceState => {
+    const unit = wantedPartOf(whole);
     const on = activeOrPromotedNodes(unit, snapshot);
     const { name } = unit;
     if (on === null) return { kind: "unknown", text: `the state of ${name} is unknown` };
-    if (split.has(unit)) {
-      return { kind: "down", text: `SPLIT BRAIN: ${name} runs on ${joinWithAnd(on)}` };
-    }
-    return on.length > 0 ? whileActive(unit, on, snapshot) : whileInactive(unit, document, isBusy);
+    const where = `${name} runs on ${joinWithAnd(on)}`;
+    if (split.has(whole)) return { kind: "down", text: `SPLIT BRAIN: ${where}` };
+    if (on.length === 0) return whileInactive(unit, document, isBusy);
+    const fault = faultOf(unit, on, snapshot, spans.get(name)?.at(-1)?.on?.length === 0);
+    if (fault !== null) return { kind: "down", text: fault };
+    const member = whole.resources[unit.resources.length] ??
+      missingMembersOf(unit, on, snapshot)[0];
+    if (member === undefined) return { kind: "served", unit, on };
+    const { id } = member;
+    return isTargetRoleStopped(member)
+      ? { kind: "stopped", text: `${id} is stopped; ${where}`, commands: [`hb start ${id}`] }
+      : { kind: "moving", text: `${where}, and ${id} is starting` };
   });
-}
-
-/** The nodes on which one of these resources fails its check. */
-export const failingNodesOf = (
-  unit: Pick<UnitView, "resources">,
-  snapshot: ClusterStatusSnapshot,
-): readonly NodeName[] => [
-  ...new Set([
-    ...unit.resources.flatMap((one) => sharedPageErrorOf(one, snapshot)?.nodes ?? []),
-    ...activeResourceStatesOf(unit, snapshot).filter(isHealthCheckFailing).map(({ node }) => node),
-  ]),
-];
-
-function whileActive(
-  unit: UnitView,
-  on: readonly string[],
-  snapshot: ClusterStatusSnapshot,
-): ServiceState {
-  const whole = withStatelessMembers(unit, snapshot);
-  const where = `${unit.name} runs on ${joinWithAnd(on)}`;
-  const missing = whole.resources.slice(unit.resources.length).find((one) => isMissing(one, on));
-  if (missing !== undefined) return withoutMember(missing, where);
-  const failing: readonly string[] = failingNodesOf(whole, snapshot);
-  if (on.every((node) => failing.includes(node))) {
-    return { kind: "down", text: `${unit.name} fails its health check on ${joinWithAnd(failing)}` };
-  }
-  const isCutOff = snapshot.nodes.filter(({ name }) => on.includes(name)).every(({ attributes }) =>
-    unit.resources.some(({ id }) => virtualIpConnectivityOf(id, attributes.transient) === "none")
-  );
-  return isCutOff
-    ? { kind: "down", text: `${where}, but clients cannot reach its virtual IP` }
-    : { kind: "served", unit, on };
-}
-
-/** A constraint may keep a stateless member off the active node, which is no fault. */
-function isMissing({ on: reports }: ResourceView, on: readonly string[]): boolean {
-  const here = reports.filter(({ node }) => on.includes(node));
-  return here.every(({ state }) => state !== "started" && state !== "unknown") &&
-    (here.some(({ lastFailure, busy }) => lastFailure !== null || busy === "start") ||
-      reports.every(({ state }) => state !== "started"));
-}
-
-function withoutMember(member: ResourceView, where: string): ServiceState {
-  const { id, on } = member;
-  if (isTargetRoleStopped(member)) {
-    return { kind: "stopped", text: `${id} is stopped; ${where}`, commands: [`hb start ${id}`] };
-  }
-  const isFirstStart = on.some(({ busy }) => busy === "start") &&
-    on.every(({ lastFailure }) => lastFailure === null);
-  return isFirstStart
-    ? { kind: "moving", text: `${where}, and ${id} is starting` }
-    : { kind: "down", text: `${where}, but ${id} is not running there` };
 }
 
 function whileInactive(unit: UnitView, document: StatusDocument, isBusy: boolean): ServiceState {
@@ -139,16 +92,19 @@ const STALLED = { busy: 60_000, idle: 5000 } as const;
 const REACTION: Millis = 15_000;
 
 function isMoving(unit: UnitView, document: StatusDocument, isBusy: boolean): boolean {
-  const { snapshot, madeAt, deadtime, activity } = document;
+  const { snapshot, madeAt, deadtime, activity, events } = document;
   if (unit.maintenance || !snapshot.quorum.held || (unit.blocked !== null && !isBusy)) return false;
   const since = inactiveSince(activity, unit.name);
   const hasBegun = unit.resources.flatMap(({ on }) => on).some(({ state, history }) =>
     state === "started" || history.some(({ action }) => action === "stop")
   );
   if (!isBusy && (since === null || !hasBegun)) return false;
-  const lasted = madeAt - (since ?? madeAt);
+  const outage = madeAt - (since ?? madeAt);
+  // A command, such as hb start, begins the work anew.
+  const command = events.findLast(({ event }) => event.kind === "setting");
+  const lasted = Math.min(outage, madeAt - (command?.wall ?? -Infinity));
   const hasFailed = withStatelessMembers(unit, snapshot).resources.flatMap(({ on }) => on)
-    .some(({ lastFailure }) => lastFailure && madeAt - lastFailure.wall < lasted + REACTION);
+    .some(({ lastFailure }) => lastFailure && madeAt - lastFailure.wall < outage + REACTION);
   const hasLostNode = snapshot.nodes.some((node) =>
     !isNodeUp(node) && node.because !== "left" &&
     (node.heardAgo ?? Infinity) < lasted + deadtime + REACTION

@@ -7,6 +7,7 @@ import * as v from "valibot";
 import type { Millis, WallTime } from "../../../model/mod.ts";
 import type { ClusterStatusSnapshot, UnitView } from "../../../engine/node/mod.ts";
 import { explainUnknownResourceState } from "../unknown_state.ts";
+import { faultOf, wantedPartOf } from "../service_fault.ts";
 import { activeNodesOf, promotedNodesOf } from "../queries.ts";
 
 /** The retention period of the activity history. */
@@ -23,7 +24,7 @@ const SPAN_SCHEMA = v.strictObject({
   from: v.number(),
   to: v.number(),
   /**
-   * The nodes on which the resource, group or clone was active. Empty if it was stopped, and null
+   * The nodes on which the resource, group or clone was active. Empty if it served no clients, and null
    * if its state was unknown.
    */
   on: v.nullable(v.array(v.string())),
@@ -54,10 +55,13 @@ export const extendActiveNodeHistory = (
   maxGap: Millis,
 ): ActiveNodeHistory => {
   const known = new Map(before.map(({ unit, spans }) => [unit, spans]));
-  return snapshot.units.filter(canFailOver).slice(0, MAX_UNITS).map((unit) => ({
-    unit: unit.name,
-    spans: withSpan(known.get(unit.name) ?? [], activeOrPromotedNodes(unit, snapshot), now, maxGap),
-  }));
+  return snapshot.units.filter(canFailOver).slice(0, MAX_UNITS).map(wantedPartOf).map((unit) => {
+    const spans = known.get(unit.name) ?? [];
+    const on = activeOrPromotedNodes(unit, snapshot);
+    const wasDown = spans.at(-1)?.on?.length === 0;
+    const isFaulty = on?.length === 1 && faultOf(unit, on, snapshot, wasDown) !== null;
+    return { unit: unit.name, spans: withSpan(spans, isFaulty ? [] : on, now, maxGap) };
+  });
 };
 
 /**
@@ -141,7 +145,7 @@ export interface Outage {
   readonly to: WallTime | null;
 }
 
-/** The periods in which a unit ran nowhere. A probe's unknown state does not end one. */
+/** The periods in which a unit served no clients. A probe's unknown state does not end one. */
 export function outagesIn(spans: readonly ActiveNodesTimeSpan[]): readonly Outage[] {
   const outages: Outage[] = [];
   for (const span of spans) {

@@ -79,7 +79,7 @@ export function ActiveNodeHistorySection({ screen: { document } }: { screen: Sta
           </span>
         ))}
         <span>
-          <i class="nowhere" /> not running, or split brain
+          <i class="nowhere" /> down, or split brain
         </span>
         <span>
           <i class="unknown" /> unknown
@@ -112,7 +112,7 @@ function SpanBar({ span: { from, to, on }, next, end, length, unit, snapshot }: 
   const isWrong = on.length === 0 || on.length > maxActiveNodes(unit, snapshot);
   const index = snapshot.nodes.filter(({ witness }) => !witness)
     .findIndex(({ name }) => name === on[0]);
-  const label = on.length === 0 ? "not running" : on.join(" + ");
+  const label = on.length === 0 ? "down" : on.join(" + ");
   return (
     <svg x={`${x.toFixed(1)}%`} width={`${Math.max(0.2, width).toFixed(1)}%`}>
       <rect
@@ -131,11 +131,7 @@ const maxActiveNodes = (name: string, { units }: ClusterStatusSnapshot): number 
 /** Describes the last spans of a timeline bar for screen readers, the most recent first. */
 const ariaLabelOf = (unit: string, spans: readonly ActiveNodesTimeSpan[]): string =>
   `${unit}: ` + spans.toReversed().slice(0, 5).map(({ from, to, on }, age) => {
-    const state = on === null
-      ? "unknown"
-      : on.length === 0
-      ? "not running"
-      : `on ${joinWithAnd(on)}`;
+    const state = on === null ? "unknown" : on.length === 0 ? "down" : `on ${joinWithAnd(on)}`;
     // A screen reader may repeat a label that changes, so the current span has no seconds.
     const minutes = Math.floor((to - from) / 60_000);
     const current = minutes === 0 ? "less than a minute" : formatMillis(minutes * 60_000);

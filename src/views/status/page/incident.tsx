@@ -7,7 +7,7 @@ import { escapeUnprintable } from "../../../base/mod.ts";
 import { type Millis, stripInstanceSuffix } from "../../../model/mod.ts";
 import type { StatusDocument } from "../document.ts";
 import { outagesIn } from "../events/activity.ts";
-import { allReportedResources } from "../queries.ts";
+import { allReportedResources, isTargetRoleStopped } from "../queries.ts";
 import {
   formatAbbreviatedList,
   formatElapsedTime,
@@ -76,16 +76,23 @@ const hasFailure = (id: string, { snapshot }: StatusDocument): boolean =>
 /** The events show an outage only if it began and ended in the incident. The history has the others. */
 function downtimeOf(
   { from, to, downtime }: LatestIncidentSummary,
-  { activity, madeAt }: StatusDocument,
+  { activity, madeAt, snapshot }: StatusDocument,
 ): readonly string[] {
+  const stopped = new Set<string>(
+    snapshot.units.filter((one) => one.lacks !== null || one.resources.some(isTargetRoleStopped))
+      .map(({ name }) => name),
+  );
   const others = activity.flatMap(({ unit, spans }) => {
     const outage = outagesIn(spans)
       .findLast((one) => one.from <= to + MARGIN && (one.to ?? Infinity) >= from - MARGIN);
     if (outage === undefined) return [];
     if (outage.to === null) {
+      if (outage.from < from - MARGIN && stopped.has(unit)) return [];
       return `${unit} has been down for ${formatElapsedTime(madeAt - outage.from)}`;
     }
-    return downtime.some((line) => line.startsWith(`${unit} `))
+    // A move can also end a part of a longer outage.
+    const isMeasured = outage.from >= from - MARGIN && outage.to <= to + MARGIN;
+    return isMeasured && downtime.some((line) => line.startsWith(`${unit} `))
       ? []
       : `${unit} was down for ${formatElapsedTime(outage.to - outage.from)}`;
   });

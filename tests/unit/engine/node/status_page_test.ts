@@ -17,6 +17,7 @@ const service = (isStateless: boolean) => [
   'agent = "ocf:heartbeat:nginx"',
   `stateless = ${isStateless}`,
   'monitor = "1s"',
+  ...isStateless ? ['check = { http = "http://127.0.0.1/", interval = "1s" }'] : [],
 ];
 
 class Wall extends ServiceRig {
@@ -26,10 +27,15 @@ class Wall extends ServiceRig {
   readonly #history: EventWithRecordingNode[] = [];
   #news = 0;
 
-  constructor(readonly viewer: NodeName, nodes = 2, isStateless = true) {
+  constructor(
+    readonly viewer: NodeName,
+    nodes = 2,
+    isStateless = true,
+    groups = ["web: vip nginx prefer n1"],
+  ) {
     super({
       nodes,
-      groups: ["web: vip nginx prefer n1"],
+      groups,
       resource: { nginx: service(isStateless) },
     });
     this.boot().during(2000);
@@ -64,7 +70,7 @@ class Wall extends ServiceRig {
     const { activity, now, config: { deadtime } } = this;
     const snapshot = engineOf(this, this.viewer).snapshot(now);
     return renderStatusPageUpdate(
-      statusDocumentOf(snapshot, { madeAt: now, activity, deadtime }),
+      statusDocumentOf(snapshot, { madeAt: now, activity, deadtime, events: this.#history }),
       incident,
     );
   }
@@ -171,4 +177,36 @@ Deno.test("a failure outlasts a standby that moves nothing, and is marked when i
   assertNotMatch(wall.page.incident, /hb cleanup/);
   await wall.hb(`standby ${idle === n1 ? n2 : n1}`);
   assertMatch(wall.page.incident, /Cause .* is in standby/);
+});
+
+Deno.test("a stopped member hides no outage of the earlier ones", async () => {
+  const wall = new Wall(n1, 2, false, ["web: vip nginx cron prefer n1"]);
+  await wall.hb("stop cron");
+  assertEquals(wall.page.title, "STOPPED: test: cron is stopped; web runs on n1");
+  assertNotMatch(wall.page.incident, /has been down/);
+  await wall.hb("standby n2");
+  await wall.hb("standby n1 --force");
+  assertMatch(wall.page.title, /^CRITICAL: test: web is not running/);
+});
+
+Deno.test("a site that fails everywhere has downtime, and stays critical in maintenance", async () => {
+  const wall = new Wall(n1);
+  wall.check = () => ({ verdict: "failed", cause: "status", detail: "HTTP status 500" });
+  wall.during(8000);
+  assertMatch(wall.page.incident, /web has been down for/);
+  await wall.hb("maintenance on");
+  assertMatch(wall.page.title, /^CRITICAL: .*was failing when its maintenance began/);
+  wall.check = () => null;
+  await wall.hb("maintenance off");
+  assertMatch(wall.page.title, /^(OK|WARNING): test: web runs on n\d$/);
+});
+
+Deno.test("a long stop makes neither its start critical nor another move an outage", async () => {
+  const wall = new Wall(n1, 2, false, ["web: vip nginx prefer n1", "old: a prefer n1"]);
+  await wall.hb("stop old");
+  wall.during(61_000);
+  await wall.hb("move web n2");
+  assertNotMatch(wall.page.incident, /old has been down/);
+  await wall.hb("start old");
+  assertEquals(wall.states.has("critical"), false);
 });
