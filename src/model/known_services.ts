@@ -80,7 +80,8 @@ export const LOAD_ZONES = "-z";
 export const toleratesBadZone = (unit: string, test: readonly string[]): string =>
   `{ grep -Eqs "^DISABLE_ZONE_CHECKING=.?yes" /etc/sysconfig/named ||
   ! ${shellCommand(["systemctl", "cat", unit])} | grep -q "checkconf -z"; } &&
-  ! timeout 5 ${shellCommand(test)} >/dev/null 2>&1`;
+  { ${shellCommand(test.filter((word) => word !== LOAD_ZONES))} &&
+    ! timeout 5 ${shellCommand(test)}; } >/dev/null 2>&1`;
 
 const MYSQL = `admin=mysqladmin; command -v mariadb-admin >/dev/null && admin=mariadb-admin
 option() { my_print_defaults mysqld server mariadb mariadbd | sed -n "s/^--$1=//p" | tail -n 1; }

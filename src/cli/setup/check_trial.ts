@@ -72,7 +72,7 @@ export async function tryChecks(site: TrialSite): Promise<readonly Trial[]> {
     isServed && outcome === "served" && page === usual.page;
   // A site that has only HTTPS gets the packaged page on the HTTP port.
   const otherPorts = site.ports.filter((port) =>
-    isFilePage(usual?.page) && port !== usual?.check.port
+    isFilePage(usual?.page) && isUsualTlsPort(port) && port !== usual?.check.port
   );
   const named: Trial[] = [];
   for (const name of names.slice(0, MAX_NAMES)) {

@@ -49,7 +49,12 @@ Deno.test("the set-up finds a site that has only HTTPS behind the packaged page"
       },
       close: () => Promise.resolve(),
     });
-    const site = { hosts: [host], vip: "192.168.1.100", ports: [80, 443], files: ["/etc/nginx"] };
+    const site = {
+      hosts: [host],
+      vip: "192.168.1.100",
+      ports: [80, 8080, 443],
+      files: ["/etc/nginx"],
+    };
     assertEquals(strongestOf(await tryChecks(site))!.check.port, expected);
   }
 });
