@@ -7,17 +7,16 @@ export const CHANGE_SCHEMA = v.object({
   path: v.string(),
   old: v.nullable(ENTRY_SCHEMA),
   wanted: v.nullable(ENTRY_SCHEMA),
-  /** A new file gets the default ACL of its directory. */
+  /** If this change or its inverse creates a file, that gets the default ACL of its directory. */
   inherits: v.optional(v.boolean()),
 });
 /** Null stands for an absent entry. */
 export interface Change extends Infer<typeof CHANGE_SCHEMA> {}
 
-export const inverseOf = ({ path, old, wanted }: Change): Change => ({
-  path,
-  old: wanted,
-  wanted: old,
-  inherits: true,
+export const inverseOf = (change: Change): Change => ({
+  ...change,
+  old: change.wanted,
+  wanted: change.old,
 });
 
 /** It ignores the SELinux label, which is no edit, and which only some nodes may have. */

@@ -19,6 +19,8 @@ export interface NodeFiles {
   readonly name: NodeName;
   readonly present: Entries;
   readonly record: DeploymentRecord;
+  /** The paths whose former base an abandoned journal has replaced. */
+  readonly abandoned?: ReadonlySet<string>;
   readonly shared: ReadonlyMap<NodeName, Shared>;
   /** The host's own IP addresses, without virtual IPs. */
   readonly addresses: readonly string[];

@@ -15,6 +15,7 @@ import { abortProcedure, runAllOrAbort } from "../ssh/failure.ts";
 import { type RootShellHost, sh } from "../ssh/host.ts";
 import { findGains, type Gain, type Inode, type User } from "./access.ts";
 import { isSame } from "./changes.ts";
+import { withRemovedAcls } from "./removed_acls.ts";
 import type { NodePlan } from "./draft.ts";
 import type { NodeFiles } from "./edits.ts";
 import { type Entry, prefixesOf } from "./file_tree.ts";
@@ -57,13 +58,14 @@ export class Outcome {
   }
 
   /** As in files.sh: a replaced entry keeps its ACL, and a new one may inherit one. */
-  #aclOf({ path, type }: Entry): Pick<Inode, "acl" | "ancestor"> {
+  #aclOf({ path, type, hasAcl }: Entry): Pick<Inode, "acl" | "ancestor"> {
     const { acls } = this.permissions;
     if (this.#old(path)?.type === type) return { acl: acls.get(path)?.access ?? NO_ACL };
     const ancestor = prefixesOf(dirname(path)).findLast((one) => this.#old(one)) ?? "/";
     const acl = acls.get(ancestor)?.inherited;
     // If the original has no ACL, each inherited entry would admit more users.
-    const inherits = type === "d" || (type === "f" && this.source?.inodeOf(path)?.acl.size !== 0);
+    const original = this.source?.inodeOf(path);
+    const inherits = type === "d" || (type === "f" && (original ? original.acl.size > 0 : hasAcl));
     return inherits && acl?.size ? { acl, ancestor } : { acl: NO_ACL };
   }
 
@@ -81,7 +83,13 @@ export class Outcome {
  * Returns the plans with the ACLs that new files inherit, or aborts if a copy would be exposed.
  * @param origin the node whose files are the originals.
  */
-export async function settleAccess(
+export const settleAccess = async (
+  hosts: readonly RootShellHost[],
+  plans: readonly NodePlan[],
+  origin: NodeName,
+): Promise<readonly NodePlan[]> => withRemovedAcls(hosts, await settleCopies(hosts, plans, origin));
+
+async function settleCopies(
   hosts: readonly RootShellHost[],
   plans: readonly NodePlan[],
   origin: NodeName,

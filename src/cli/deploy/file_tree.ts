@@ -43,6 +43,8 @@ export const ENTRY_SCHEMA = v.object({
   content: v.string(),
   /** True if `compare_exclude` matches the path itself. */
   isExcluded: v.boolean(),
+  /** Known only for a removed file in the history. */
+  hasAcl: v.optional(v.boolean()),
 });
 export interface Entry extends Infer<typeof ENTRY_SCHEMA> {}
 

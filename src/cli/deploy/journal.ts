@@ -15,7 +15,7 @@ import { DEPLOYMENT_JOURNAL as JOURNAL } from "../../model/mod.ts";
 import { type RootShellHost, sh } from "../ssh/host.ts";
 import { type Change, isSame, parentsFirst } from "./changes.ts";
 import { withContents } from "./contents.ts";
-import { baseOf } from "./edits.ts";
+import { baseOf, type NodeFiles } from "./edits.ts";
 import { type Entries, type Entry, readEntries, withParents } from "./file_tree.ts";
 import { type DeploymentRecord, KEPT_REVISIONS } from "./record.ts";
 import { FILE_FUNCTIONS, runDetached } from "./script.ts";
@@ -43,15 +43,17 @@ export async function withAbandoned(
   host: RootShellHost,
   record: DeploymentRecord,
   present: Entries,
-): Promise<DeploymentRecord> {
+): Promise<Pick<NodeFiles, "record" | "abandoned">> {
   const written = (await host.read(`${JOURNAL}/written`))?.split("\0") ?? [];
-  const versions = { ...record.versions };
+  const [versions, abandoned] = [{ ...record.versions }, new Set<string>()];
   for (const line of written) {
-    const path = line.slice(line.indexOf("/"));
+    const [, old, wanted, path = ""] = /^(\w*) (\w*)(.*)$/s.exec(line) ?? [];
     const [entry, base] = [present.get(path), baseOf({ record }, path)];
-    if (entry && base && line === digestOf(entry) + path) versions[path] = { ...base, entry };
+    if (!entry || !base || wanted !== digestOf(entry)) continue;
+    versions[path] = { ...base, entry };
+    if (old === digestOf(base.entry)) abandoned.add(path);
   }
-  return { ...record, versions };
+  return { record: { ...record, versions }, abandoned };
 }
 
 export async function refuseOpenJournal(host: RootShellHost): Promise<void> {
@@ -94,7 +96,9 @@ mkdir -p ${dirname(JOURNAL)}; mkdir -m 700 ${JOURNAL}`);
     await host.write(`${JOURNAL}/restore`, scriptOf(this.#restoration()), "600");
     const unstage = this.#files.map(({ path }, at) => ["unstage", path, `${at}`]);
     await host.write(`${JOURNAL}/complete`, scriptOf([...unstage, ...this.#copying()]), "600");
-    const written = this.#files.map(({ path, wanted }) => digestOf(wanted) + path);
+    const written = this.#files.map(({ path, old, wanted }) =>
+      `${digestOf(old)} ${digestOf(wanted)}${path}`
+    );
     await host.write(`${JOURNAL}/written`, written.join("\0"), "600");
     const paths = this.#files.map(({ path }) => path);
     const present = await withContents(host, await readEntries(host, withParents(paths)));

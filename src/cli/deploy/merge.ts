@@ -4,9 +4,10 @@
  * Invariant: a deployment that changes any base adds one entry, also if hb has nothing to revert in
  * it. An undo can then not pass over it.
  */
+import { Buffer } from "node:buffer";
 import { dirname } from "node:path";
-import { assert } from "../../base/mod.ts";
-import { certbotDirectoryOf } from "../../files/mod.ts";
+import { assert, getOrInsertComputed } from "../../base/mod.ts";
+import { certbotDirectoryOf, isNumbered } from "../../files/mod.ts";
 import { isAheadOf, type VersionVector } from "../../model/mod.ts";
 import { isSame } from "./changes.ts";
 import { Draft, finish, type NodePlan, vectorAfter } from "./draft.ts";
@@ -163,11 +164,28 @@ function send(file: File, own: Draft<Source>, news: VersionVector): void {
 
 function maySetAside({ path, isLocal }: File, source: Source): boolean {
   // certbot never repeats a hook, which loads the renewal if the deployment fails.
-  if (certbotDirectoryOf(path) !== "") return false;
+  if (certbotDirectoryOf(path) !== "" || isCopyOfRenewal(path, source)) return false;
   // The source's clients already depend on an edit that its server has loaded.
   if (withPartners(path, source).every((one) => source.loaded.has(one))) return false;
   // Without a base, the origin of a local file is the peer's own version.
   return !isLocal || baseOf(source, path) !== undefined;
+}
+
+const linesOf = ({ content }: Entry): readonly string[] =>
+  Buffer.from(content, "base64").toString().split("\n");
+
+/** The first line of data of each certificate and key that certbot has on a node. */
+const RENEWALS = new WeakMap<Source, ReadonlySet<string>>();
+
+/** A hook may join certbot's files, as HAProxy needs them. */
+function isCopyOfRenewal(path: string, source: Source): boolean {
+  const entry = entryOf(source, path);
+  const renewals = getOrInsertComputed(RENEWALS, source, () =>
+    new Set(
+      source.present.values().filter((one) => isNumbered(one.path))
+        .flatMap((one) => linesOf(one).slice(1, 2)).filter((line) => line !== ""),
+    ));
+  return entry?.type === "f" && linesOf(entry).some((line) => renewals.has(line));
 }
 
 function entryFor(files: readonly File[], source: Source, stamp: number): Revision {

@@ -38,7 +38,10 @@ const inUnfinishedDeployment: Step = (source, peers, path) => {
     one.by === source.name && source.attempts.includes(one.stamp) && path in one.before &&
     one.stamp > (source.record.received[source.name] ?? 0)
   );
-  return unfinished ? since(unfinished.before[path] ?? null, source, path) : null;
+  if (unfinished) return since(unfinished.before[path] ?? null, source, path);
+  // A power loss leaves no revision.
+  const base = peers.some(({ abandoned }) => abandoned?.has(path)) && baseOf(source, path);
+  return base ? since(base.entry, source, path) : null;
 };
 
 const onAllNodes: Step = (source, peers, path) => {

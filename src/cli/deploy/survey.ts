@@ -147,7 +147,7 @@ export async function readNodeFiles(
   return {
     name: host.name,
     present,
-    record: await withAbandoned(host, record, present),
+    ...await withAbandoned(host, record, present),
     shared: await readShared(host, resource, peers),
     addresses: await readOwnAddresses(host, config),
   };

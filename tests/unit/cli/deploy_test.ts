@@ -325,6 +325,14 @@ test("completes a deployment that a power loss has interrupted", async (c) => {
   assertEquals(await c.on("n2", "cat $(find state -name cert) | sort"), "1\n2\n");
 });
 
+test("can undo a deployment that it has completed after a power loss", async (c) => {
+  await interrupt(c);
+  await c.on("n2", "echo 0 >state/deploy/boot");
+  await c.deploy("nginx", "--yes");
+  await c.deploy("nginx", "--yes", "--undo");
+  for (const node of ["n1", "n2"]) assertEquals(await c.on(node, "cat conf/key"), "1\n");
+});
+
 test("keeps a file that was edited while the node tried it, and restores the others", async (c) => {
   await c.on("n1", "echo new | tee conf/main conf/site");
   await c.on("n1", `echo 'case $HOME in */n2) echo late >conf/main; exit 1; esac' >../preflight`);
@@ -680,10 +688,13 @@ test("gives a new file its directory's default ACL, if the original has an ACL",
   const { code, output } = await c.deploy("nginx", "--yes");
   assertEquals([code, await withAcl()], [0, "conf/users users\n"], output);
   assertEquals(await c.files("n2"), await c.files("n1"));
-  await c.on("n1", "rm conf/users");
+  await c.on("n1", "rm conf/users conf/plain");
   await c.deploy("nginx", "--yes", "--delete");
   await c.deploy("nginx", "--yes", "--undo");
-  assertEquals(await withAcl(), "conf/users users\n");
+  assertEquals([await withAcl(), await c.on("n2", "cat conf/plain")], [
+    "conf/users users\n",
+    "1\n",
+  ]);
 });
 
 test("sets a rejected edit aside, but not a renewal, which certbot would not repeat", async (c) => {
@@ -696,6 +707,18 @@ test("sets a rejected edit aside, but not a renewal, which certbot would not rep
   assertEquals(await c.on("n1", "cat conf/main"), "old\n");
   assertEquals(await certificatesOn(c, "n1"), "cert1.pem cert2.pem cert 2 of n1");
   assertEquals(await certificatesOn(c, "n2"), "cert1.pem cert 1 of n1");
+});
+
+test("keeps the copy of a renewal that a hook has made", async (c) => {
+  [c.third, c.stopped] = [{ witness: true }, ["n1"]];
+  const join = (at: number) =>
+    `echo data${at} >>${ARCHIVE}/cert${at}.pem; cat ${ARCHIVE}/*${at}.pem >conf/site.pem`;
+  await c.on("n1", `${renew(1)}; ${join(1)}`);
+  await c.deploy("nginx", "--yes");
+  await c.on("n1", `${renew(2)}; ${join(2)}; echo new >conf/main`);
+  await c.on("n2", "echo new >reload");
+  await c.deploy("nginx", "--yes");
+  assertEquals(await c.on("n1", "cat conf/main; grep data conf/site.pem"), "old\ndata2\n");
 });
 
 test("undoes a renewal with every later version, which certbot would link again", async (c) => {
