@@ -183,7 +183,7 @@ function isCopyOfRenewal(path: string, source: Source): boolean {
   const renewals = getOrInsertComputed(RENEWALS, source, () =>
     new Set(
       source.present.values().filter((one) => isNumbered(one.path))
-        .flatMap((one) => linesOf(one).slice(1, 2)).filter((line) => line !== ""),
+        .flatMap((one) => linesOf(one).slice(1, 2)).filter((line) => /^[^-]/.test(line)),
     ));
   return entry?.type === "f" && linesOf(entry).some((line) => renewals.has(line));
 }
