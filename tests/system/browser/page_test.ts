@@ -196,7 +196,11 @@ browserTest(
     const page = await stage.page(1280);
     stage.document = {
       ...HEALTHY_STATUS,
-      snapshot: { ...HEALTHY_STATUS.snapshot, warnings: [evil], cluster: evil },
+      snapshot: {
+        ...HEALTHY_STATUS.snapshot,
+        conditions: [conditionOf("state_not_saved", evil)],
+        cluster: evil,
+      },
     };
     await until(page, "document.querySelector('#warnings') !== null");
     const output = await page.textContent("#warnings li") ?? "";
