@@ -1,5 +1,6 @@
 /** Tests when the daemon repeats a syntax test, with real files and the real scan. */
 import { assertEquals } from "@std/assert";
+import { failedScan } from "../../../src/daemon/checks/observe/scan_format.ts";
 import { FileScanner } from "../../../src/daemon/checks/observe/scanner.ts";
 import { pauseAfter, TestSchedule } from "../../../src/daemon/checks/readiness/test_schedule.ts";
 import { runHostUtility } from "../../../src/host/process/run_tool.ts";
@@ -51,10 +52,14 @@ Deno.test(
   AS_ROOT,
   async () => {
     await using web = await server("echo 'sleep 0.7; test ! -e broken' >test");
-    await web.scan();
-    await web.scan();
     assertEquals([await web.run(), await web.run()], ["tested", "omitted"]);
-    for (const change of ["echo '# edit' >etc/main", "cp -p nginx new; mv new nginx"]) {
+    for (
+      const change of [
+        "echo '# edit' >etc/main",
+        "echo 'include more;' >etc/main",
+        "cp -p nginx new; mv new nginx",
+      ]
+    ) {
       await web.change(change);
       assertEquals([await web.run(), await web.run()], ["tested", "omitted"], change);
     }
@@ -86,7 +91,8 @@ Deno.test("no scan precedes the repetition of a failed test", async () => {
     test: () => Promise.resolve(FAILED),
     scan: () => Promise.reject(new Error("scanned")),
   };
-  await schedule.run(false, actions);
+  const outcome = { scan: failedScan("no files"), unchangedSince: null, cost: 0 };
+  await schedule.run(false, { ...actions, scan: () => Promise.resolve(outcome) });
   assertEquals(await schedule.run(false, actions), FAILED);
 });
 

@@ -67,25 +67,27 @@ export class TestSchedule {
     const installation = await readInstallation(agent, program);
     const costly = this.#last?.pause && this.#last.problem === null ? this.#last : null;
     if (costly !== null && deployment === "trying" && !isRequested) return null;
+    // The scan must have seen the files before the time from which a result stands.
+    const hasFailed = this.#last?.problem && this.#last.pause === 0;
+    const scanned = hasFailed ? null : await awaitWithTimeout(SCAN_WAIT, settled(scan));
     if (costly?.installation === installation && deployment === "passed") {
-      // The scan must have seen the new files before the time from which the result stands.
-      await awaitWithTimeout(SCAN_WAIT, scan());
       this.#last = { ...costly, began: bootNow() };
       return null;
     }
     const last = isRequested ? null : this.#last;
-    if (
-      last !== null && last.pause > 0 &&
-      stillStands(last, installation, await awaitWithTimeout(SCAN_WAIT, scan()))
-    ) {
-      return last.problem;
-    }
+    if (last !== null && stillStands(last, installation, scanned)) return last.problem;
     const began = bootNow();
     const problem = await test();
     const pause = pauseAfter(problem, millisBetween(began, bootNow()));
     this.#last = { problem, began, pause, installation };
     return problem;
   }
+}
+
+/** A scan that finds other files to watch cannot date them, but the next one can. */
+async function settled(scan: Actions["scan"]): Promise<ScanOutcome> {
+  const first = await scan();
+  return first.unchangedSince === null && first.scan.watch !== null ? await scan() : first;
 }
 
 function stillStands(
