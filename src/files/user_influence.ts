@@ -12,6 +12,8 @@ import type { FailingShell } from "./names/include_reader.ts";
 
 /** Each include needs two mounts. */
 const MAX_INCLUDES = 200;
+/** The most outputs, and the most files that name a key. They need mounts too. */
+const MAX_MOUNTED = 200;
 const MAX_DEPTH = 16;
 const WILDCARD = /[*?[]/;
 const NGINX_DIRECTORIES = ["/var/lib/nginx/tmp", "/var/cache/nginx", "/var/log/nginx"];
@@ -52,8 +54,16 @@ export async function findUserInfluence(
         : [];
     })
     : [];
+  const outputs = [...new Set(byRoot("output"))]
+    .filter((path) => !/^\/(var\/log|proc|dev)\//.test(path)).slice(0, MAX_MOUNTED);
+  const keyConfigs = isNginx && includes.length > 0
+    ? uses.flatMap(({ role, isTrusted, namedBy }) => role === "key" && isTrusted && namedBy || [])
+    : [];
   const influence: UserInfluence = {
     includes: includes.length > MAX_INCLUDES ? [] : await search.withBoundaries(includes),
+    outputs: (await search.withBoundaries(outputs.map(dirname)))
+      .map(({ boundary }, at) => ({ path: outputs[at] ?? "", boundary })),
+    keyConfigs: [...new Set(keyConfigs)].slice(0, MAX_MOUNTED),
     code: variable ?? (await search.narrow(code))[0] ?? includes[MAX_INCLUDES] ?? null,
     directory: (await search.untrustedAmong(directories))[0] ?? null,
     missing: (await search.fields(LIST_MISSING, needed))[0] ?? null,

@@ -64,6 +64,7 @@ const HTTPD: Dialect = {
     ["data", /^SSL\w+File$/i],
     ["users", /^Auth(User|Group)File$/i],
     ["code", /^(Load(Module|File)|Perl(Config)?Require)$/i],
+    ["output", /^Sec(AuditLog2?|DebugLog)$/i],
   ]),
 };
 

@@ -24,7 +24,7 @@ export interface NamedFiles {
   /** The names of the files that hb has read, as the configuration has them, with wildcards. */
   readonly includes: readonly string[];
   /** Every name in the configuration. It is trusted if only root could have written it. */
-  readonly uses: readonly (Reference & Pick<NamedFile, "isTrusted">)[];
+  readonly uses: readonly (Reference & Pick<NamedFile, "isTrusted" | "namedBy">)[];
 }
 
 export const isKnownServer = ([program = ""]: readonly string[]): boolean =>
@@ -89,7 +89,7 @@ export async function findNamedFiles(
         await follow(one, isTrusted, namedBy);
         continue;
       }
-      uses.push({ ...one, isTrusted });
+      uses.push({ ...one, isTrusted, namedBy });
       if (one.role === "code" || one.role === "output" || found.has(one.pattern)) continue;
       const file = { path: one.pattern, role: one.role, namedBy, isTrusted };
       found.set(one.pattern, { ...file, certificate: certificates.get(one) });

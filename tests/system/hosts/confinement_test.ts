@@ -90,6 +90,75 @@ Deno.test("a syntax test lends no rights", { ignore: await bootProblem() !== nul
       await include("Include /root/private", "httpd");
       for (const server of [NGINX, APACHE]) assertEquals(await test(host, server), "unknown");
     });
+    const ROOTS = "/etc/nginx/conf.d/more.conf";
+    const beside = async (text: string) => {
+      await host.write(ROOTS, text, 0o644);
+      return await test(host, NGINX).finally(() => host.shell(`rm ${ROOTS}`));
+    };
+    await t.step("root's private key hides no error in an include", async () => {
+      await include("return 200 $hots;");
+      assertMatch(await test(host, NGINX), /unknown "hots" variable/);
+      await include("");
+      await host.shell(
+        `cd ${SITE}; openssl ecparam -genkey -name prime256v1 -out /etc/nginx/other.key
+echo 'server { listen 444 ssl; ssl_certificate ${SITE}/tls/shop.crt; ssl_certificate_key other.key; }' >tls.conf`,
+      );
+      assertEquals(await beside(`include ${SITE}/tls.conf;`), "unknown");
+      assertMatch(await beside(await host.shell(`cat ${SITE}/tls.conf`)), /key values mismatch/);
+    });
+    await t.step("an error that the empty include causes is no failure", async () => {
+      await host.shell(`echo 'server 127.0.0.1:8081;' >${SITE}/servers.conf`);
+      assertEquals(await beside(`upstream app { include ${SITE}/servers.conf; }`), "unknown");
+      assertMatch(await beside("upstream app { }"), /no servers are inside upstream/);
+    });
+    await t.step("a log or cache outside /var/log hides no later fault", async () => {
+      await host.shell(`mkdir -p /srv/logs /home/shop ${SITE}/1/logs ${SITE}/shared
+cd ${SITE}; cp tls/shop.crt shared; ln -s ../shared 1/tls; mkdir releases; ln -s ../1 releases/last`);
+      const release = `${SITE}/releases/last`;
+      const outputs = `proxy_cache_path /var/shop keys_zone=a:1m;
+access_log /srv/logs/a.log; access_log /home/shop/a.log; access_log ${release}/logs/a.log;
+ssl_trusted_certificate ${release}/tls/shop.crt;`;
+      assertEquals(await beside(outputs), "passed");
+      assertMatch(await beside(`${outputs} server { listen 192.0.2.1:81; }`), /Cannot assign/);
+      assertEquals(
+        await host.shell(`find /srv /home /var/www/ -name a.log; find /var -maxdepth 1 -name shop`),
+        "",
+      );
+      assertMatch(await beside("access_log /srv/none/a.log;"), /none\/a\.log.*No such file/);
+      assertEquals(await beside("access_log relative.log;"), "unknown");
+    });
+    await t.step("a link in another stand-in does not lead root to an include", async () => {
+      await host.shell(`mkdir -p /srv/app/links /srv/app/1; ln -s ../1 /srv/app/links/last
+echo 'include /root/none;' >/srv/app/1/a.conf; chown www-data /srv/app/1/a.conf; chmod 700 /root`);
+      const text = "access_log /srv/app/a.log; include /srv/app/links/last/a.conf;";
+      assertEquals(await beside(text), "unknown");
+      await host.shell(": >/srv/app/1/a.conf");
+      assertEquals(await beside(text), "passed");
+    });
+    await t.step("a log directory may be below a link", async () => {
+      await host.shell("mkdir -p /srv/sites/a; ln -s /srv/sites /var/log/nginx/sites");
+      assertEquals(await beside("access_log /var/log/nginx/sites/a/a.log;"), "passed");
+      assertMatch(await beside("access_log /var/log/nginx/sites/b/a.log;"), /No such file/);
+    });
+    await t.step("a key may be on a file system below /run, which stays read-only", async () => {
+      await host.shell(`mkdir /run/secrets; mount -t tmpfs -o mode=700 none /run/secrets
+cp /etc/nginx/shop.key /run/secrets`);
+      const pair =
+        `ssl_certificate ${SITE}/tls/shop.crt; ssl_certificate_key /run/secrets/shop.key;`;
+      assertEquals(await beside(`server { listen 444 ssl; ${pair} }`), "passed");
+      assertEquals(await beside("error_log ../../../run/secrets/a.log;"), "unknown");
+    });
+    await t.step("a module of httpd may open its log, as ModSecurity does", async () => {
+      const opening = `#!/bin/sh\nfor log in /var/log/audit.log /srv/logs/audit.log; do
+true 2>&- >>$log || { echo "Failed to open the audit log file: $log"; exit 1; }; done`;
+      await host.write("/srv/apachectl", opening, 0o755);
+      const command = ["httpd", "/srv/apachectl", "-t", "-f", "/etc/audit.conf"];
+      await host.write("/etc/audit.conf", "SecAuditLog /srv/logs/audit.log\n", 0o644);
+      assertEquals(await test(host, command), "passed");
+      await host.shell(`echo Include ${SITE}/httpd.conf >>/etc/audit.conf`);
+      assertEquals(await test(host, command), "unknown");
+      assertEquals(await host.shell("find /var/log /srv -name audit.log"), "");
+    });
     await t.step("a user's code does not run as root", async () => {
       await host.write(`${SITE}/a.lua`, 'error("uid " .. io.popen("id -u"):read())', 0o644);
       await host.shell("sed -i 's/^global/&\\n insecure-fork-wanted/' /etc/haproxy/lua.cfg");

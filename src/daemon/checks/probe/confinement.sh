@@ -10,7 +10,7 @@
 # would move with it. Its directories and files are created before any link, so none is followed.
 #
 # Every property exists in systemd 239. Lists have one item per line, and are split on purpose.
-# shellcheck disable=SC2086,SC2046,SC2154,SC2034
+# shellcheck disable=SC2086,SC2046,SC2154,SC2034,SC2016
 
 # In the test, this directory holds the originals of the stand-ins.
 originals=/run/hb-originals
@@ -42,13 +42,46 @@ replace() {
   for name; do hidden=$hidden$newline$real/$name$newline$real/$name/\*; done
 }
 
-# hide_include BOUNDARY PATTERN: puts an empty file in the place of a user's include.
-hide_include() {
-  top=$1 pattern=$2
-  [ ! -d "$pattern" ] || pattern=${pattern%/}/\*
+# Adds each directory on a trusted way to the view. Otherwise, a relative link in one of them would be
+# followed among the originals, past the stand-in at the way's end.
+copy_way() (
+  cd / || exit
+  IFS=/
+  for name in $1; do
+    if [ -L "./$name" ]; then
+      target=$(readlink "./$name")
+      case $target in /*) ;; *) target=$PWD/$target ;; esac
+      copy_way "$target" || exit
+    fi
+    cd -P "./$name" && mkdir -p "$view$PWD" || exit
+  done
+)
+
+# replace_around BOUNDARY PATH: sets `file` to the path's place in a new stand-in.
+replace_around() {
+  top=$1
   [ -d "$top" ] && [ ! -L "$top" ] || top=${top%/*}
   [ -d "$top" ] && replace "$top" || return
-  pattern=$real${pattern#"$top"} file=$pattern
+  file=$real${2#"$top"}
+  [ "$real" = "$top" ] || copy_way "$top"
+}
+
+# admit_output BOUNDARY PATH: lets the server create a log, a PID file or a cache, if its directory exists.
+admit_output() {
+  [ -d "${2%/*}" ] && replace_around "$1" "$2" || return
+  if [ -d "$2" ]; then
+    mkdir -p "$view$file"
+  else
+    mkdir -p "$view${file%/*}" && hidden=$hidden$newline$file
+  fi
+}
+
+# hide_include BOUNDARY PATTERN: puts an empty file in the place of a user's include.
+hide_include() {
+  pattern=$2
+  [ ! -d "$pattern" ] || pattern=${pattern%/}/\*
+  replace_around "$1" "$pattern" || return
+  pattern=$file
   case $pattern in *[*?[]*)
     wild=$(printf '%s\n' "$pattern" | sed -E 's|([*?[][^/]*).*|\1|')
     hidden=$hidden$newline$wild$newline$wild/\*
@@ -58,31 +91,45 @@ hide_include() {
   mkdir -p "$view${file%/*}" && touch "$view$file"
 }
 
-# Links everything else in a stand-in to its original. A link is copied, as it may be relative.
+# Links everything else in a stand-in to its original. A link is copied, as it may be relative,
+# unless the way to its directory has a link too.
 link_originals() {
   set -- -type s
   for pattern in $hidden; do set -- "$@" -o -path "$pattern"; done
   for directory in $(cd "$view" && find $(printf '.%s\n' $tops) -type d); do
     directory=${directory#.}
-    find "$directory" -mindepth 1 -maxdepth 1 ! \( "$@" \) \( ! -type l -printf "$originals%p\0" \
-      -o -exec cp -Pn --attributes-only -t "$view$directory" {} + \) |
-      xargs -0r ln -s -t "$view$directory"
+    (
+      cd -P "$directory" || exit
+      [ "$PWD" = "$directory" ] && copied=-true || copied=-false
+      find -H "$directory" -mindepth 1 -maxdepth 1 ! \( "$@" \) \( ! \( -type l $copied \) \
+        -printf "$originals%p\0" -o -exec cp -Pn --attributes-only -t "$view$directory" {} + \)
+    ) | xargs -0r ln -s -t "$view$directory"
   done 2>/dev/null
 }
 
-# Copies the directories of /var/log without their files, so that nginx finds one missing.
+# Copies the directories of /var/log without their files, so that the server finds one missing.
+# Those below a link come last, because a user's link to a large tree could displace the others.
 copy_log_directories() {
   format='%p\0'
   [ ! -e /sys/fs/selinux/enforce ] || format='%Z%p\0'
-  set +f
-  find -H /var/log /var/log/* -xdev -maxdepth 5 -xtype d -printf "$format" 2>/dev/null |
-    head -zn 20000 >"$work/logs"
-  set -f
+  {
+    find -H /var/log -maxdepth 6 -type d -printf "$format"
+    find -H /var/log -maxdepth 6 -type l -xtype d \
+      -exec find -L {} -xdev -maxdepth 5 -type d -printf "$format" \;
+  } 2>/dev/null | head -zn 20000 >"$work/logs"
   sed -z 's|^[^/]*|.|' "$work/logs" | (cd "$work" && xargs -0 mkdir -p) || return
   for label in $(cut -zd/ -f1 "$work/logs" | sort -zu | tr '\0' '\n'); do
     grep -z "^$label/" "$work/logs" | sed -z 's|^[^/]*|.|' |
       (cd "$work" && xargs -0 chcon "$label") || return
   done
+}
+
+# Prints the options that add the mounts below /run to its original. A recursive mount of /run would
+# include the one in which systemd builds this view.
+bind_run_mounts() {
+  sed -nE 's|^\S+ (/run/[-+.0-9@A-Z_a-z]+)[ /].*|\1|p' /proc/self/mounts | sort -u |
+    grep -vE '^/run/(systemd|user|dbus|lock|hb.*)$' |
+    sed "s|.*|--property=BindReadOnlyPaths=-&:$originals&:rbind|"
 }
 
 # Builds the stand-ins in `work`, and sets `confinement` to the options for root's test.
@@ -99,9 +146,18 @@ CAP_NET_BIND_SERVICE CAP_SETGID CAP_SETUID CAP_SYS_CHROOT CAP_SYS_RESOURCE
   if [ "${program##*/}" = nginx ]; then
     replace /var/lib/nginx tmp body proxy fastcgi scgi uwsgi || return
     [ ! -d /var/lib/nginx/tmp ] || mkdir "$view$real/tmp" || return
-    replace /var/cache/nginx '*_temp' && copy_log_directories || return
-    confinement=$confinement$newline--property=BindPaths=$work/var/log:/var/log
+    replace /var/cache/nginx '*_temp' || return
   fi
+  copy_log_directories || return
+  confinement="$confinement
+--property=BindPaths=$work/var/log:/var/log
+$(bind_run_mounts)"
+  set -- $(influence_of output)
+  for boundary in $(influence_of outputBoundary); do
+    # Without this stand-in, the test ends at a refused write.
+    admit_output "$boundary" "$1"
+    shift
+  done
   set -- $(influence_of pattern)
   for boundary in $(influence_of boundary); do
     hide_include "$boundary" "$1" || return
@@ -113,13 +169,26 @@ CAP_NET_BIND_SERVICE CAP_SETGID CAP_SETUID CAP_SYS_CHROOT CAP_SYS_RESOURCE
   done
   link_originals
   for top in $tops; do
-    # The mounts below /run include the one in which systemd builds this view.
     case $top in /run) depth=norbind ;; *) depth=rbind ;; esac
     mkdir -p "$view$originals$top" && label_like "$top" "$view$top" || return
     confinement="$confinement
 --property=BindPaths=$view$top:$top
 --property=BindReadOnlyPaths=$top:$originals$top:$depth"
   done
+}
+
+# Prints the options that keep a user's test from stopping at root's private keys, which root's test
+# has loaded. nginx loads no key whose name has a variable, so it gets edited copies of root's files.
+# A copy has the permissions and the place of its original, so the user can read no more than before.
+defer_keys() {
+  number=0
+  for file in $(influence_of keyConfig); do
+    number=$((number + 1)) real=$(realpath -- "$file") || continue
+    case $real in *[!-+./0-9@A-Z_a-z]*) continue ;; esac
+    is_trusted "$real" && cp -a -- "$real" "$work/$number" &&
+      sed -i -E 's/(^|[;{[:space:]])(ssl_certificate_key\s+)[^;#]+;/\1\2$hostname;/g' "$work/$number" &&
+      echo "--property=BindReadOnlyPaths=$work/$number:$real"
+  done 2>/dev/null
 }
 
 # Prints the user who owns all the includes, or nobody. Only the first part of a path that is not

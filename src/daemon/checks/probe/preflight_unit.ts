@@ -38,8 +38,13 @@ export const isStartedBySystemd = (agent: AgentRef, hasSystemd: boolean): boolea
   hasSystemd && (agent.class === "systemd" || agent.class === "lsb");
 
 /** For confinement.sh. A control character would begin another line. */
-const formatInfluence = ({ includes, code, directory, missing }: UserInfluence): string =>
-  [...includes, { code, directory, missing }].flatMap((one) => Object.entries(one))
+const formatInfluence = ({ includes, outputs, keyConfigs, ...paths }: UserInfluence): string =>
+  [
+    ...includes,
+    ...outputs.map(({ path, boundary }) => ({ output: path, outputBoundary: boundary })),
+    ...keyConfigs.map((keyConfig) => ({ keyConfig })),
+    paths,
+  ].flatMap((one) => Object.entries<string | null>(one))
     .flatMap(([kind, path]) => path === null ? [] : `${kind} ${path.replace(/\p{Cc}/gu, "?")}`)
     .join("\n");
 

@@ -1,16 +1,26 @@
 # shellcheck shell=sh
 # Runs a syntax test in confinement, and separates the server's faults from the confinement's.
 #
-# shellcheck disable=SC2086,SC2154,SC2034
+# shellcheck disable=SC2086,SC2046,SC2154,SC2034
 
 no_result() {
   printf 'hb-preflight: no result: %s\n' "$1"
   exit 1
 }
 
-# True if an error in `output` matches. nginx continues after these alerts and warnings.
-reports() {
-  printf '%s\n' "$output" | grep -vE '\[warn\]|\[alert\] could not open error log' | grep -qiE "$1"
+# Prints the errors in `output` that match. nginx continues after these alerts and warnings.
+errors() {
+  printf '%s\n' "$output" | grep -vE '\[warn\]|\[alert\] could not open error log' | grep -iE "$1"
+}
+
+reports() { errors "$1" >/dev/null; }
+
+# True if `output` shows a fault of the host or of a key, which no empty include can cause.
+reports_host_fault() {
+  for path in $(errors 'No such file|does not exist' | grep -oE "[ \"']/[^ \"':,()]+" | cut -c 2-); do
+    case $path in *\$*) ;; *) [ -e "$path" ] || return 0 ;; esac
+  done
+  reports 'Cannot assign requested|family not supported|key values mismatch|no start line'
 }
 
 # Ends the script if a user could influence a test without confinement.
@@ -31,25 +41,27 @@ attempt_confined() {
   [ "$status" -lt 200 ] || [ "$status" -gt 242 ]
 }
 
-# Tests root's part of the configuration. A refused write ends nginx's test, but is no fault.
-test_as_root() {
-  confine 2>/dev/null && attempt_confined $originals $confinement -- "$@" || return
-  [ "$status" = 0 ] || ! reports 'Read-only file system' || status=0
-}
+# Tests root's part of the configuration.
+test_as_root() { confine 2>/dev/null && attempt_confined $originals $confinement -- "$@"; }
 
-# Tests the whole configuration without root's rights. nginx reads every include before it opens a
-# private key, and names no line then. Another server may stop before it reaches the include.
+# Tests the whole configuration without root's rights, and ends the script if it has an error. Sets
+# `reached` to `end`, to `syntax` if nginx has accepted all of it before a denial, or to `unknown`.
 test_as_user() {
-  user=$(include_owner)
-  attempt_confined / $read_only -p User="$user" -p NoNewPrivileges=yes -- "$@" ||
+  user=$(include_owner) keys=
+  [ -n "$code" ] || keys=$(defer_keys)
+  attempt_confined / $read_only $keys -p User="$user" -p NoNewPrivileges=yes -- "$@" ||
     refuse_influence " (status $status)"
-  denial='denied|not permitted|Read-only|does not exist|not readable|(cannot|unable to) (open|load)'
+  denial='denied|not permitted|Read-only|does not exist|not readable'
+  denial="$denial|(cannot|unable to|failed to) (open|load)"
   if [ "$status" = 0 ]; then
     reached=end
+  elif [ -n "$keys" ] && reports '/[$]hostname"'; then
+    # nginx before 1.15.9, and its mail proxy, take the variable for a file's name.
+    reached=unknown
   elif reports 'No such file' || ! reports "$denial"; then
     fail
-  elif [ "${program##*/}" = nginx ] && ! reports ' in /.*:[0-9]+$'; then
-    reached=includes
+  elif reports '^nginx: the configuration file .* syntax is ok$'; then
+    reached=syntax
   else
     reached=unknown
   fi
@@ -57,28 +69,31 @@ test_as_user() {
 
 # Returns only if the confinement has failed, and no user can influence the test.
 test_confined() {
-  code=$(influence_of code) includes=$(influence_of pattern) status=0
+  code=$(influence_of code) includes=$(influence_of pattern) status=0 unknown=
   if [ -z "$code" ]; then
     test_as_root "$@" || { refuse_influence " (status $status)" && return; }
     [ "$status" = 0 ] || ! has_time || ! create_missing_files || test_as_root "$@"
   fi
+  if [ "$status" != 0 ] && reports 'Read-only file system'; then
+    status=0 unknown='it stops at a file that it may not write in its confinement'
+  fi
   if [ -n "$code$includes" ]; then
+    [ "$status" = 0 ] || ! reports_host_fault || fail
     has_time || time_out
-    as_root=$status said_to_root=$output
+    as_root=$status
     test_as_user "$@"
     [ $reached != end ] || exit 0
-    status=$as_root output=$said_to_root
-    # Root's part may use a name that only the include defines.
-    unresolved='unknown (".*" variable|log format)|in upstream|is defined for|zero size|is unknown'
-    unresolved="$unresolved|no \"events\"|No MPM|No matches|unable to find|no listener|no SSL cert"
-    [ "$status" = 0 ] || ! reports "$unresolved|denied" || status=0 reached=unknown
+    # Root's part may be invalid only because the includes are empty.
+    [ "$as_root,$reached,$code" = 0,syntax, ] ||
+      unknown="only root can run it, and other users may change ${code:-${includes%%"$newline"*}}"
+  else
+    [ "$status" = 0 ] || fail
   fi
-  [ "$status" = 0 ] || fail
   missing=$(influence_of missing)
   if [ -n "$missing" ] && [ ! -e "$missing" ]; then
     status=1 output="$missing does not exist"
     fail
   fi
-  [ -n "$code" ] || [ "${reached:-}" = unknown ] || exit 0
-  no_result "only root can run it, and other users may change ${code:-${includes%%"$newline"*}}"
+  [ -z "$unknown" ] || no_result "$unknown"
+  exit 0
 }
