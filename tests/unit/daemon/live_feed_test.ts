@@ -4,7 +4,14 @@ import { LiveStatusFeed } from "../../../src/daemon/http/live_feed.ts";
 import { HttpServer, UNKNOWN_HTTP_CALLER } from "../../../src/daemon/http/server.ts";
 import { eventually } from "../../support/eventually.ts";
 
-const UPDATE = { version: "1", time: "now", state: "ok", title: "t", icon: "i", main: "web on n1" };
+const UPDATE = {
+  version: "1",
+  time: "now",
+  state: "ok" as const,
+  title: "t",
+  icon: "i",
+  main: "web on n1",
+};
 
 /** Serves the feed while `act` runs, and counts how often the status is rendered. */
 async function withFeed(
