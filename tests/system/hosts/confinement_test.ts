@@ -135,6 +135,17 @@ echo 'include /root/none;' >/srv/app/1/a.conf; chown www-data /srv/app/1/a.conf;
       await host.shell(": >/srv/app/1/a.conf");
       assertEquals(await beside(text), "passed");
     });
+    await t.step("a damaged key fails, and a link out of a stand-in does not", async () => {
+      await host.shell(`: >/etc/nginx/empty.key; mkdir -p /srv/own/ssl /srv/common
+cp ${SITE}/tls/shop.crt /srv/common; ln -s ../../common/shop.crt /srv/own/ssl; chown www-data /srv/own`);
+      const pair = `ssl_certificate ${SITE}/tls/shop.crt; ssl_certificate_key empty.key;`;
+      assertMatch(
+        await beside(`server { listen 444 ssl; ${pair} }`),
+        /cannot load certificate key/,
+      );
+      const linked = "access_log /srv/own/a.log; ssl_trusted_certificate /srv/own/ssl/shop.crt;";
+      assertMatch(await beside(linked), /^(passed|unknown)$/);
+    });
     await t.step("a log directory may be below a link", async () => {
       await host.shell("mkdir -p /srv/sites/a; ln -s /srv/sites /var/log/nginx/sites");
       assertEquals(await beside("access_log /var/log/nginx/sites/a/a.log;"), "passed");

@@ -20,7 +20,15 @@ reports_host_fault() {
   for path in $(errors 'No such file|does not exist' | grep -oE "[ \"']/[^ \"':,()]+" | cut -c 2-); do
     case $path in *\$*) ;; *) [ -e "$path" ] || return 0 ;; esac
   done
-  reports 'Cannot assign requested|family not supported|key values mismatch|no start line'
+  reports 'Cannot assign requested|family not supported|key values mismatch|no start line' ||
+    errors 'cannot load certificate|SSL_CTX_use_' | grep -qv 'No such file'
+}
+
+# True if the host has each quoted file that the test lacks, as behind a relative link in a stand-in.
+lacks_only_in_view() {
+  set -- $(errors 'No such file' | grep -oE '"/[^"]+"' | tr -d '"')
+  for path; do [ -e "$path" ] || return; done
+  [ $# -gt 0 ]
 }
 
 # Ends the script if a user could influence a test without confinement.
@@ -76,6 +84,8 @@ test_confined() {
   fi
   if [ "$status" != 0 ] && reports 'Read-only file system'; then
     status=0 unknown='it stops at a file that it may not write in its confinement'
+  elif [ "$status" != 0 ] && lacks_only_in_view; then
+    status=0 unknown='it cannot follow a relative link in its confinement'
   fi
   if [ -n "$code$includes" ]; then
     [ "$status" = 0 ] || ! reports_host_fault || fail
