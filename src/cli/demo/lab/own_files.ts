@@ -30,7 +30,7 @@ if [ ! -d /etc/init.d ]; then
 fi
 mount --bind "$1"/init.d /etc/init.d
 for written in /var/lib/nginx /var/log/nginx /etc/systemd/system; do
-  if [ -d $written ]; then mount -t tmpfs tmpfs $written; fi
+  if [ -d $written ]; then mount -t tmpfs -o mode=755 tmpfs $written; fi
 done
 if [ -e /proc/sysrq-trigger ]; then
   touch "$1"/sysrq
