@@ -59,9 +59,10 @@ async function explainUsersEdit(
   if (includes.length === 0) return null;
   const paths = includes.map(({ pattern }) => pattern.replace(/\/[^/]*[*?[].*/, ""));
   const unloaded = await findUnloaded(agent, paths, "trees", run);
-  return unloaded?.length === 0
-    ? null
-    : `on_drain might load another user's edit of ${unloaded?.[0] ?? paths[0]}`;
+  if (unloaded?.length === 0) return null;
+  // Behind the user's link, a file's name may be private.
+  const edited = paths.find((path) => unloaded?.[0]?.startsWith(path)) ?? paths[0];
+  return `on_drain might load another user's edit of ${edited}`;
 }
 
 /**
