@@ -2,7 +2,6 @@
  * The table of the services that hb recognizes by the name of their unit, init script or agent. A
  * test compares the manual with it.
  */
-import { shellCommand } from "../base/mod.ts";
 import type { ResourceConfig } from "./config/resource_config.ts";
 
 /**
@@ -72,16 +71,6 @@ export interface KnownService {
 
 /** This option of named-checkconf loads every primary zone. */
 export const LOAD_ZONES = "-z";
-
-/**
- * A script that succeeds if a zone does not load, and the unit starts BIND nevertheless. RHEL's unit
- * does not, unless the administrator has disabled its test.
- */
-export const toleratesBadZone = (unit: string, test: readonly string[]): string =>
-  `{ grep -Eqs "^DISABLE_ZONE_CHECKING=.?yes" /etc/sysconfig/named ||
-  ! ${shellCommand(["systemctl", "cat", unit])} | grep -q "checkconf -z"; } &&
-  { ${shellCommand(test.filter((word) => word !== LOAD_ZONES))} &&
-    ! timeout 5 ${shellCommand(test)}; } >/dev/null 2>&1`;
 
 const MYSQL = `admin=mysqladmin; command -v mariadb-admin >/dev/null && admin=mariadb-admin
 option() { my_print_defaults mysqld server mariadb mariadbd | sed -n "s/^--$1=//p" | tail -n 1; }

@@ -5,16 +5,12 @@ import {
   wasPreflightRefused,
   whyNoPreflightResult,
 } from "../../daemon/mod.ts";
-import {
-  knownProgramsOf,
-  LOAD_ZONES,
-  serverConfigurationOf,
-  toleratesBadZone,
-} from "../../model/mod.ts";
+import { knownProgramsOf, LOAD_ZONES, serverConfigurationOf } from "../../model/mod.ts";
 import { chooseComparedPaths } from "./compared_paths.ts";
+import { toleratesBadZone } from "../ssh/bad_zones.ts";
 import { runAllOrAbort } from "../ssh/failure.ts";
 import type { RootShellHost } from "../ssh/host.ts";
-import { confinedPreflight } from "../ssh/preflight.ts";
+import { confinedPreflight, readInfluence } from "../ssh/preflight.ts";
 import { readServerCommand } from "../ssh/server_command.ts";
 import { redactedLines } from "../ssh/server_output.ts";
 
@@ -59,7 +55,7 @@ export async function chooseReadinessKeys(
     warn(`no preflight and no compare for ${service}, because its unit ${why}`);
     return NO_READINESS_KEYS;
   }
-  const test = await withoutBadZones(hosts, service, first.test, warn);
+  const test = await withoutBadZones(hosts, service, first, warn);
   const isUsable = await tryPreflight(hosts, service, stateless, { ...first, test }, warn);
   const hasScript = commands.some(({ source }) => source !== "unit");
   const isOpaque = hasScript && !isUsable;
@@ -82,14 +78,15 @@ export async function chooseReadinessKeys(
 async function withoutBadZones(
   hosts: readonly RootShellHost[],
   service: string,
-  test: readonly string[],
+  { test, paths }: Record<"test" | "paths", readonly string[]>,
   warn: Warn,
 ): Promise<readonly string[]> {
   if (!test.includes(LOAD_ZONES)) return test;
-  const found = await runAllOrAbort(
-    hosts,
-    (host) => host.succeeds(toleratesBadZone(service, test)),
-  );
+  const agent = { class: "systemd", type: service } as const;
+  const found = await runAllOrAbort(hosts, async (host) => {
+    const influence = await readInfluence(host, { agent, preflight: test, compare: paths });
+    return await host.succeeds(toleratesBadZone(agent, test, influence));
+  });
   const [bad] = hosts.filter((_, at) => found[at]);
   if (bad === undefined) return test;
   warn(

@@ -21,7 +21,7 @@ export const confinedPreflight = async (host: RootShellHost, test: Test): Promis
     isSyntaxTest(test.preflight) ? await readInfluence(host, test) : null,
   );
 
-async function readInfluence(host: RootShellHost, test: Test): Promise<UserInfluence> {
+export async function readInfluence(host: RootShellHost, test: Test): Promise<UserInfluence> {
   const shell: FailingShell = {
     run: (script) => host.run(script),
     succeeds: (script) => host.succeeds(script),

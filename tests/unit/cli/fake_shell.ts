@@ -46,7 +46,6 @@ const bareHost = (number: string): ShellReplies => ({
   "route show": "",
   "ip neighbor": "",
   "ping -n": 1,
-  DISABLE_ZONE_CHECKING: 1,
   "for unit in pacemaker": "",
   "ss -H": "",
   "cat /proc/uptime": "100.00 100.00\n",

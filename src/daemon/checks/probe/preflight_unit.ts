@@ -23,7 +23,8 @@ export const PREFLIGHT_UNIT_PREFIX = "hb-preflight-";
 
 const SECONDS = 60;
 /** The longest time for all attempts of one preflight. */
-export const PREFLIGHT_TIMEOUT: Millis = (2 * SECONDS + 5) * 1000;
+const timeoutFor = (seconds: number): Millis => (2 * seconds + 5) * 1000;
+export const PREFLIGHT_TIMEOUT: Millis = timeoutFor(SECONDS);
 export const PREFLIGHT_TIMED_OUT = `timed out after ${SECONDS} s`;
 const NOT_RUN = "hb-preflight: systemd refused";
 
@@ -52,20 +53,22 @@ const formatInfluence = ({ includes, outputs, keyConfigs, ...paths }: UserInflue
  * A service that an OCF agent starts is a child of hb, so its preflight is one too, unless it must
  * be confined.
  * @param influence null omits the confinement of a syntax test, before an administrator's reload.
+ * @param seconds the time for one attempt.
  */
 export function preflightInvocation(
   agent: AgentRef,
   command: readonly string[],
   influence: UserInfluence | null,
   hasSystemd: boolean,
+  seconds: number = SECONDS,
 ): PreflightInvocation {
   const kind = !isSyntaxTest(command) ? "other" : influence === null ? "reload" : "syntax";
   const unit = isStartedBySystemd(agent, hasSystemd) ? fullSystemdUnitName(agent.type) : "";
-  if (unit === "" && kind !== "syntax") return { command, timeout: SECONDS * 1000 };
+  if (unit === "" && kind !== "syntax") return { command, timeout: seconds * 1000 };
   const paths = influence === null ? "" : formatInfluence(influence);
   return {
-    command: ["sh", "-c", SCRIPT, unit, kind, `${SECONDS}`, paths, ...command],
-    timeout: PREFLIGHT_TIMEOUT,
+    command: ["sh", "-c", SCRIPT, unit, kind, `${seconds}`, paths, ...command],
+    timeout: timeoutFor(seconds),
   };
 }
 
@@ -74,8 +77,9 @@ export function preflightShellCode(
   agent: AgentRef,
   preflight: readonly string[],
   influence: UserInfluence | null,
+  seconds?: number,
 ): string {
-  const { command, timeout } = preflightInvocation(agent, preflight, influence, true);
+  const { command, timeout } = preflightInvocation(agent, preflight, influence, true, seconds);
   return `timeout -v -k 1 ${timeout / 1000} ${shellCommand(command)}`;
 }
 
