@@ -12,7 +12,7 @@ export interface NodePlan {
   /** The changes that are already on the node's disk, and that a rejection sets aside. */
   readonly edits: readonly Change[];
   readonly kept: ReadonlyMap<string, Exception>;
-  /** It replaces a version that no other node is known to have had. */
+  /** It replaces a version that no other node is known to have had, or that an undo removes. */
   readonly hasOnlyCopy: boolean;
   readonly record: DeploymentRecord;
 }

@@ -39,5 +39,10 @@ export function planUndo(
       else draft.receive(path, { entry, vector: vectorAfter(drafts, path, { [by]: stamp }) });
     }
   }
-  return finish(drafts, { [by]: stamp }, [{ ...revision, before: {}, isUndone: true }]);
+  const plans = finish(drafts, { [by]: stamp }, [{ ...revision, before: {}, isUndone: true }]);
+  // Another node's version is no second copy, because that node loses it too.
+  return plans.map((plan) => ({
+    ...plan,
+    hasOnlyCopy: plan.changes.some(({ old }) => old?.type === "f"),
+  }));
 }

@@ -739,6 +739,21 @@ test("undoes a renewal with every later version, which certbot would link again"
   }
 });
 
+test("an undo keeps the key that it removes from every node, however many deployments follow", async (c) => {
+  c.third = { witness: true };
+  await c.on("n1", "mkdir -p letsencrypt/live letsencrypt/archive");
+  await c.deploy("nginx", "--yes");
+  await c.on("n1", renew(1));
+  await c.deploy("nginx", "--yes");
+  assertEquals((await c.deploy("nginx", "--yes", "--undo")).code, 0);
+  assertEquals(await c.on("n1", "find letsencrypt -name '*.pem'"), "");
+  // These stand for the copies of five more deployments.
+  await c.on("n1", "cd state/deployments/nginx/replaced; mkdir 91 92 93 94 95");
+  await c.on("n1", "echo new >conf/main");
+  assertEquals((await c.deploy("nginx", "--yes")).code, 0);
+  assertEquals(await c.on("n1", "find state -name 'privkey*' -exec cat {} +"), "privkey 1 of n1\n");
+});
+
 test("undoes a renewal's links that hb does not deploy", async (c) => {
   c.third = { witness: true };
   c.exclude = ["cert.pem"];
