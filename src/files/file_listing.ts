@@ -84,7 +84,7 @@ export async function listEntries(
     if (files < 0) {
       return refuse(tooMany(MAX_FILES, entries.filter(({ path }) => !IN_HISTORY.test(path))));
     }
-    if (error !== undefined) return refuse(error);
+    if (error !== undefined) return refuse(describeError(error, entries));
   }
   return ok(entries);
 }
@@ -102,6 +102,15 @@ function parseEntry(line: string): Entry | null {
     mode: parseInt(mode, 8),
     path,
   };
+}
+
+/** Rewrites a message of find, so that it names nothing behind a link. */
+function describeError(line: string, entries: readonly Entry[]): string {
+  const way = entries.filter(({ path }) =>
+    line.startsWith(`find: '${path}/`) || line.startsWith(`find: '${path}'`)
+  );
+  const place = way.find(({ isLink }) => isLink) ?? way.at(-1);
+  return `cannot list ${place?.path ?? "the files"}: ${line.split(": ").at(-1)}`;
 }
 
 const tooMany = (limit: number, entries: readonly Entry[]): string =>
