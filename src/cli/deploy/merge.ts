@@ -6,7 +6,7 @@
  */
 import { Buffer } from "node:buffer";
 import { dirname } from "node:path";
-import { assert, getOrInsertComputed } from "../../base/mod.ts";
+import { assert } from "../../base/mod.ts";
 import { certbotDirectoryOf, isNumbered } from "../../files/mod.ts";
 import { isAheadOf, type VersionVector } from "../../model/mod.ts";
 import { isSame } from "./changes.ts";
@@ -40,7 +40,8 @@ export function planMerge(
   const files = [...paths].flatMap((path) => decide(path, source, others, options) ?? []);
   const fresh = new Set(files.filter((file) => changesBase(file, source, peers)));
   const news: VersionVector = fresh.size > 0 ? { [source.name]: stamp } : {};
-  for (const file of files) send(file, own, fresh.has(file) ? news : {});
+  const renewed = renewedLines(files, source);
+  for (const file of files) send(file, own, fresh.has(file) ? news : {}, renewed);
   const entry = entryFor(files, source, stamp);
   assert(fresh.size > 0 || Object.keys(entry.before).length === 0, "an edit changes a base");
   const history = [...earlierEntries(files, source, peers), ...fresh.size > 0 ? [entry] : []];
@@ -146,13 +147,20 @@ function changesBase(
     );
 }
 
-function send(file: File, own: Draft<Source>, news: VersionVector): void {
+function send(
+  file: File,
+  own: Draft<Source>,
+  news: VersionVector,
+  renewed: ReadonlySet<string>,
+): void {
   const { path, past, followers } = file;
   const [drafts, entry] = [[own, ...followers], entryOf(own.node, path)];
   const vector = vectorAfter(drafts, path, news);
   for (const draft of drafts) {
     draft.receive(path, { entry, vector });
-    if (past.kind === "edited" && maySetAside(file, own.node) && !draft.changes.has(path)) {
+    if (
+      past.kind === "edited" && maySetAside(file, own.node, renewed) && !draft.changes.has(path)
+    ) {
       draft.edits.push({ path, old: draft.fitted(past.origin), wanted: entry });
     }
     const parents = entry !== null && draft.changes.has(path) ? prefixesOf(path) : [];
@@ -162,30 +170,35 @@ function send(file: File, own: Draft<Source>, news: VersionVector): void {
   }
 }
 
-function maySetAside({ path, isLocal }: File, source: Source): boolean {
+function maySetAside(file: File, source: Source, renewed: ReadonlySet<string>): boolean {
+  const { path, isLocal } = file;
   // certbot never repeats a hook, which loads the renewal if the deployment fails.
-  if (certbotDirectoryOf(path) !== "" || isCopyOfRenewal(path, source)) return false;
+  if (certbotDirectoryOf(path) !== "" || isCopyOfRenewal(file, source, renewed)) return false;
   // The source's clients already depend on an edit that its server has loaded.
   if (withPartners(path, source).every((one) => source.loaded.has(one))) return false;
   // Without a base, the origin of a local file is the peer's own version.
   return !isLocal || baseOf(source, path) !== undefined;
 }
 
-const linesOf = ({ content }: Entry): readonly string[] =>
-  Buffer.from(content, "base64").toString().split("\n");
+const linesOf = (entry: Entry | null): readonly string[] =>
+  entry?.type === "f" ? Buffer.from(entry.content, "base64").toString().split("\n") : [];
 
-/** The first line of data of each certificate and key that certbot has on a node. */
-const RENEWALS = new WeakMap<Source, ReadonlySet<string>>();
+/** The first line of data of each of certbot's certificates and keys that may be new. */
+const renewedLines = (files: readonly File[], source: Source): ReadonlySet<string> =>
+  new Set(
+    files.filter(({ path, past }) => isNumbered(path) && past.kind !== "unedited")
+      .flatMap(({ path }) => linesOf(entryOf(source, path)).slice(1, 2))
+      .filter((line) => /^[^-]/.test(line)),
+  );
 
-/** A hook may join certbot's files, as HAProxy needs them. */
-function isCopyOfRenewal(path: string, source: Source): boolean {
-  const entry = entryOf(source, path);
-  const renewals = getOrInsertComputed(RENEWALS, source, () =>
-    new Set(
-      source.present.values().filter((one) => isNumbered(one.path))
-        .flatMap((one) => linesOf(one).slice(1, 2)).filter((line) => /^[^-]/.test(line)),
-    ));
-  return entry?.type === "f" && linesOf(entry).some((line) => renewals.has(line));
+/** True if the edit has added a renewed file's data. A hook may join those, as HAProxy needs them. */
+function isCopyOfRenewal(
+  { path, past }: File,
+  source: Source,
+  renewed: ReadonlySet<string>,
+): boolean {
+  const before = linesOf(past.kind === "edited" ? past.origin : null);
+  return linesOf(entryOf(source, path)).some((line) => renewed.has(line) && !before.includes(line));
 }
 
 function entryFor(files: readonly File[], source: Source, stamp: number): Revision {

@@ -266,3 +266,23 @@ Deno.test("an undo does not restore a certificate without its key", () => {
   n1.undo([n2]);
   assertEquals(n1.files, { a: "1", "../cert": "2", "../key": "2" });
 });
+
+Deno.test("a rejection keeps a file with one of certbot's certificates only if a renewal changed it", () => {
+  const pem = (data: string): string => `-----BEGIN-----\n${data}\n-----END-----\n`;
+  const version = (at: number) => ({
+    [`letsencrypt/archive/www/cert${at}.pem`]: pem(`leaf${at}`),
+    [`letsencrypt/archive/www/chain${at}.pem`]: pem("issuer"),
+  });
+  const setAside = (edits: Readonly<Record<string, string>>): readonly string[] => {
+    const [n1, n2] = pair();
+    n1.write({ ...version(1), joined: pem("leaf1"), bundle: pem("issuer") }).deploy([n2]);
+    n1.write(edits).deploy([n2]);
+    return n1.edits;
+  };
+  assertEquals(setAside({ joined: `${pem("leaf1")}typo` }), ["joined"]);
+  assertEquals(setAside({ keyless: pem("leaf1") }), ["keyless"]);
+  assertEquals(
+    setAside({ ...version(2), joined: pem("leaf2"), bundle: `${pem("issuer")}typo` }),
+    ["bundle"],
+  );
+});
