@@ -47,6 +47,15 @@ Deno.test("a result stands for 100 times the test's duration, unless it is cheap
   assertEquals(pauses(60_000), [3600, 600, 0]);
 });
 
+Deno.test("a test gets the schedule's scan, unless the last one has failed", async () => {
+  const outcome = { scan: failedScan("no files"), unchangedSince: null, cost: 0 };
+  const subject = new TestSchedule({ agent: { class: "hb", type: "vip" }, preflight: ["nginx"] });
+  const received: unknown[] = [];
+  const test = (scanned?: unknown) => (received.push(scanned), Promise.resolve(FAILED));
+  for (const _ of [1, 2]) await subject.run(false, { test, scan: () => Promise.resolve(outcome) });
+  assertEquals(received, [outcome.scan, undefined]);
+});
+
 Deno.test(
   "a costly test is repeated only after a change, a request or a failure",
   AS_ROOT,

@@ -13,6 +13,7 @@ import {
   millisBetween,
   type ResourceConfig,
 } from "../../../model/mod.ts";
+import type { Scan } from "../observe/scan_format.ts";
 import type { ScanOutcome } from "../observe/scanner.ts";
 import { INPUT_TIMEOUT, readInstallation } from "./test_inputs.ts";
 
@@ -49,7 +50,8 @@ interface Result {
   readonly installation: string | null;
 }
 
-export type PreflightTest = () => Promise<Problem>;
+/** @param scan of the resource's files, if one has just ended. */
+export type PreflightTest = (scan?: Scan) => Promise<Problem>;
 
 interface Actions {
   readonly test: PreflightTest;
@@ -77,7 +79,7 @@ export class TestSchedule {
     const last = isRequested ? null : this.#last;
     if (last !== null && stillStands(last, installation, scanned)) return last.problem;
     const began = bootNow();
-    const problem = await test();
+    const problem = await test(scanned?.scan);
     const pause = pauseAfter(problem, millisBetween(began, bootNow()));
     this.#last = { problem, began, pause, installation };
     return problem;

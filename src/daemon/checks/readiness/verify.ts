@@ -92,9 +92,12 @@ export async function verifyAgentsAndRunPreflights(
       // A resource with `overlap` must be able to start before its virtual IP has moved. Its
       // preflight command therefore fails the test if it cannot bind to that address.
       const key = JSON.stringify([agent, preflight, overlap]);
-      const test: PreflightTest = () =>
+      const test: PreflightTest = (scan) =>
         runPreflightBesideUnit(resource, async (command) => {
-          const influence = await readInfluence({ ...resource, preflight: command }, resources);
+          // Another command reads other files.
+          const influence = scan !== undefined && command === preflight
+            ? scan.influence
+            : await readInfluence({ ...resource, preflight: command }, resources);
           const late = overlap ? new Set<string>() : addresses;
           return await runPreflightCommand(agent, command, influence, late, signal);
         });
