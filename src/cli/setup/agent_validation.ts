@@ -31,6 +31,8 @@ import type { ProcedureStep } from "../ssh/procedure.ts";
 const TIMEOUT_SECONDS = 20;
 /** The exit statuses of timeout(1), after SIGTERM and after SIGKILL. */
 const TIMED_OUT: readonly number[] = [124, 137];
+/** Its validation runs `nginx -t` as root, without the confinement of a preflight. */
+const NGINX_AGENT = "ocf:heartbeat:nginx";
 
 export function planAgentValidation(
   host: RootShellHost,
@@ -58,6 +60,7 @@ export function planAgentValidation(
 function resourcesToValidate(config: ClusterConfig): readonly ResourceConfig[] {
   return resourceInstancesOf(config)
     .filter(([{ agent }]) => agent.class === "ocf" && !isCheckAgent(agent))
+    .filter(([{ agent }]) => formatAgentRef(agent) !== NGINX_AGENT)
     .map(([resource, clone]) => {
       const meta = Object.entries(clone === null ? {} : cloneMetaVariables(resource.id, clone))
         .map(([name, value]) => [`CRM_meta_${name}`, value]);

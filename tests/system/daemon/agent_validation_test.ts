@@ -25,7 +25,7 @@ async function validate(keys: string, environment: AgentExecutionEnvironment): P
     agentHost: () => environment,
     printError: (line) => void warnings.push(String(line)),
   });
-  await step!.run();
+  await step?.run();
   await shell.value.close();
   return warnings.join("\n");
 }
@@ -73,5 +73,20 @@ Deno.test(
         );
       assertMatch(await exitWith(6), /: validate-all 10 \*{4}\. /);
       assertEquals([await exitWith(0), await exitWith(3)], ["", ""]);
+    }),
+);
+
+Deno.test(
+  "the set-up does not let nginx's agent run a syntax test",
+  { ignore },
+  () =>
+    onHost(async (host) => {
+      const [server, file] = [`${host.stateDir}/nginx`, `${host.stateDir}/nginx.conf`];
+      await Deno.mkdir(host.stateDir, { recursive: true });
+      await Deno.writeTextFile(server, `#!/bin/sh\necho "$@" >>${file}\n`, { mode: 0o755 });
+      await Deno.writeTextFile(file, "");
+      const params = `params = { httpd = "${server}", configfile = "${file}" }`;
+      await validate(`agent = "ocf:heartbeat:nginx"\n${params}`, host);
+      assertEquals(await Deno.readTextFile(file), "");
     }),
 );
