@@ -37,7 +37,14 @@ import { isTimeoutExcused, type TestedNode } from "./timeouts.ts";
 
 type Result = Pick<StandbyReadinessReport, "failed" | "inconclusive">;
 
-interface Verification extends Pick<StandbyReadinessReport, "request" | "answered"> {
+/** A command's request for fresh results. `peers` is null if it needs only this node's. */
+export interface ReadinessRequest {
+  readonly own: number;
+  readonly peers: number | null;
+}
+
+interface Verification extends Pick<StandbyReadinessReport, "answered"> {
+  readonly request: number;
   readonly config: ClusterConfig;
   readonly active: ReadonlySet<ResourceId>;
 }
@@ -65,6 +72,7 @@ export class ResourceReadinessTracker {
   #timedOut: readonly ResourceId[] = [];
   #excused: readonly ResourceId[] = [];
   #peerRequests: StandbyReadinessReport["answered"] = {};
+  #ownRequest = 0;
   #ownAnswered = 0;
   readonly #alarms = new Set<ResourceId>();
 
@@ -107,26 +115,23 @@ export class ResourceReadinessTracker {
     );
   }
 
-  /**
-   * Requests that every node check again whether it could start its resources. Returns the number
-   * of the request, or null if `schedule` has not started these checks yet.
-   */
-  requestAll(): number | null {
+  /** Requests a new verification. Returns null if `schedule` has not started these checks yet. */
+  request(scope: "all" | "own"): ReadinessRequest | null {
     if (this.#report === undefined) return null;
-    this.#update({ request: this.#report.request + 1 });
+    if (scope === "all") this.#update({ request: this.#report.request + 1 });
     this.#isRequested = true;
-    return this.#report.request;
+    return { own: ++this.#ownRequest, peers: scope === "all" ? this.#report.request : null };
   }
 
   /** Returns the nodes that have not answered the request yet. */
-  awaited(request: number): readonly NodeName[] {
-    const peers = this.membership.names.filter((node) => {
+  awaited({ own, peers: request }: ReadinessRequest): readonly NodeName[] {
+    const peers = request === null ? [] : this.membership.names.filter((node) => {
       const report = this.of(node);
       const answer = report?.answered[this.self];
       return report !== undefined &&
         (answer?.generation !== this.generation || answer.request < request);
     });
-    return this.#ownAnswered < request ? [this.self, ...peers] : peers;
+    return this.#ownAnswered < own ? [this.self, ...peers] : peers;
   }
 
   notePeer(report: NodeReport | null): void {
@@ -148,10 +153,9 @@ export class ResourceReadinessTracker {
     const isRequested = this.#isRequested;
     if (!(this.#isDue || isRequested) || this.#running !== null) return [];
     this.#isDue = this.#isRequested = false;
-    const { request } = this.#report;
     this.#running = {
       config,
-      request,
+      request: this.#ownRequest,
       answered: this.#peerRequests,
       active: this.#active(config, now),
     };

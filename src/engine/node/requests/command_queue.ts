@@ -51,10 +51,10 @@ import {
 } from "./confirmation.ts";
 import type { Effect } from "../effect.ts";
 import type { AdminOrAgentRequest, EngineInput } from "../input.ts";
-import { advance, isGuarded, keepsServices, needsReadinessCheck, type Verdict } from "./guard.ts";
+import { advance, isGuarded, keepsServices, readinessScopeOf, type Verdict } from "./guard.ts";
 import type { Lifecycle } from "../lifecycle.ts";
 import type { Outbox } from "../messaging/outbox.ts";
-import type { ResourceReadinessTracker } from "../readiness/readiness.ts";
+import type { ReadinessRequest, ResourceReadinessTracker } from "../readiness/readiness.ts";
 import type { Replicas } from "../replicas/replicas.ts";
 import { CatchUp } from "./catch_up.ts";
 import { releasesStandby } from "./standby_mark.ts";
@@ -98,7 +98,7 @@ interface Waiting {
    * The ID of the check that this command waits for, or null if there is none. In that check, every
    * node tests whether it could start the resources.
    */
-  readonly verification: number | null;
+  readonly verification: ReadinessRequest | null;
 }
 
 interface Stored extends Waiting {
@@ -213,9 +213,8 @@ export class CommandQueue {
 
   submit(command: Command, now: Instant): readonly Effect[] {
     const needs = command.confirm ? requirementsOf(command.request, this.parts) : null;
-    const verification = command.confirm && needsReadinessCheck(command.request)
-      ? this.parts.readiness.requestAll()
-      : null;
+    const scope = command.confirm ? readinessScopeOf(command.request) : null;
+    const verification = scope && this.parts.readiness.request(scope);
     if (needs === null && verification === null) {
       return [reply(command, this.store(command, now))];
     }

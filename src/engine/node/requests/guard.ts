@@ -56,11 +56,17 @@ export const isGuarded = (request: AdminOrAgentRequest): request is Guarded =>
 export const keepsServices = (request: AdminOrAgentRequest): boolean =>
   request.kind === "standby" && request.keepServices === true;
 
-/** True if the guard or a failback depends on which resources the nodes could start now. */
-export const needsReadinessCheck = (request: AdminOrAgentRequest): boolean =>
-  (isGuarded(request) && !request.force) || request.kind === "verifyReadiness" ||
-  request.kind === "cleanup" ||
-  (request.kind === "standby" && !request.on) || (request.kind === "clear" && request.id === null);
+/**
+ * Returns the nodes that must verify their readiness first, because the guard or a failback depends
+ * on it. Each node reports its own step of a deployment, which has changed no other node's files.
+ */
+export function readinessScopeOf(request: AdminOrAgentRequest): "all" | "own" | null {
+  if (request.kind === "verifyReadiness") return request.deployment ? "own" : "all";
+  const isNeeded = (isGuarded(request) && !request.force) || request.kind === "cleanup" ||
+    (request.kind === "standby" && !request.on) ||
+    (request.kind === "clear" && request.id === null);
+  return isNeeded ? "all" : null;
+}
 
 /** Reads the settings, because the standing of a node that is off does not show its standby. */
 const isSiteShutdown = (

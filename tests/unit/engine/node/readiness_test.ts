@@ -144,6 +144,18 @@ Deno.test("a command requests every preflight on every node, and the timer does 
   assertEquals(requests(), [[false], [false]]);
 });
 
+Deno.test("a deployment's report tests only the node whose files have changed", () => {
+  const rig = cluster({}, n1);
+  const deployment = {
+    ...{ resource: asResourceId("nginx"), by: n2, isUndo: false },
+    ...{ count: 1, paths: ["/etc/a"], failed: null },
+  };
+  assertEquals(command(rig, { kind: "verifyReadiness", deployment }), "accepted");
+  assertEquals([n1, n2].map((node) => rig.effects(node, "verifyReadiness").length), [1, 0]);
+  const order = rig.steps.flatMap(({ effects }) => effects).map(({ kind }) => kind);
+  assert(order.indexOf("verifyReadiness") < order.indexOf("reply"));
+});
+
 for (const request of [MOVE, { ...MOVE, to: null }, STANDBY, BAN]) {
   for (const node of [n1, n2]) {
     Deno.test(`if the target node would fail to start the resource, ${node} accepts ${JSON.stringify(request)} only with force`, () => {
