@@ -14,6 +14,7 @@ import {
   type NamedFile,
   type NamedFiles,
 } from "./names/named_files.ts";
+import { prefixesOf } from "./paths/mod.ts";
 
 /** Where a file that the configuration names stands in the list. Only the first two are in it. */
 export type Place = "compare" | "named" | "excluded" | "host" | "untrusted";
@@ -46,7 +47,7 @@ export async function readFileList(
     return isHostFile(path) ? "host" : isTrusted ? "named" : "untrusted";
   };
   const isLoaded = (path: string): boolean =>
-    files.length === 0 ? DROP_IN.test(path) : wayTo(path).some((one) => names.has(one)) ||
+    files.length === 0 ? DROP_IN.test(path) : prefixesOf(path).some((one) => names.has(one)) ||
       patterns.some((one) => matchesGlob(one, path, true));
   return {
     files: files.map((file) => ({ ...file, place: placeOf(file) })),
@@ -59,13 +60,9 @@ export async function readFileList(
 export const pathsIn = ({ files }: FileList, place: Place): readonly string[] =>
   files.flatMap((one) => one.place === place ? one.path : []);
 
-/** Returns an absolute path and each of its parents. */
-const wayTo = (path: string): readonly string[] =>
-  path.split("/").map((_, at, names) => names.slice(0, at + 1).join("/") || "/");
-
 /** A pattern without a slash applies to each name on the way, as in `find -name`. */
 export const isExcluded = (path: string, patterns: readonly string[]): boolean =>
   patterns.length > 0 &&
-  wayTo(path).slice(1).some((part) =>
+  prefixesOf(path).some((part) =>
     patterns.some((one) => matchesGlob(one, one.includes("/") ? part : basename(part)))
   );

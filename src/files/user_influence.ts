@@ -9,6 +9,7 @@ import type { FileList } from "./file_list.ts";
 import { batchesOf } from "./file_listing.ts";
 import { FileTrust } from "./file_trust.ts";
 import type { FailingShell } from "./names/include_reader.ts";
+import { prefixesOf } from "./paths/mod.ts";
 
 /** Each include needs two mounts. */
 const MAX_INCLUDES = 200;
@@ -70,9 +71,6 @@ export async function findUserInfluence(
   };
   return { influence, examined: [...new Set([...search.examined, ...needed].flatMap(prefixesOf))] };
 }
-
-const prefixesOf = (path: string): readonly string[] =>
-  path.split("/").map((_, at, names) => names.slice(0, at + 1).join("/")).slice(1);
 
 /** Splits a pattern before its first name with a wildcard, and after that name. */
 function split(pattern: string): Record<"fixed" | "head" | "tail", string> {

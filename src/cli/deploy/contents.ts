@@ -8,9 +8,9 @@
 import { Buffer } from "node:buffer";
 import { createHash } from "node:crypto";
 import { dirname } from "node:path";
-import { isTrusted, type PathPermissions } from "../../files/paths/mod.ts";
+import { isTrusted, type PathPermissions, prefixesOf } from "../../files/paths/mod.ts";
 import { type RootShellHost, sh } from "../ssh/host.ts";
-import { type Entries, type Entry, prefixesOf } from "./file_tree.ts";
+import type { Entries, Entry } from "./file_tree.ts";
 import { FILE_FUNCTIONS, forEachPath, readFields, readOutput } from "./script.ts";
 
 /** A request has each file twice in base64, and must fit into one string of 512 MiB. */

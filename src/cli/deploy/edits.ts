@@ -11,7 +11,8 @@
  */
 import { isAheadOf, type NodeName } from "../../model/mod.ts";
 import { isSame } from "./changes.ts";
-import { type Entries, type Entry, prefixesOf } from "./file_tree.ts";
+import { prefixesOf } from "../../files/paths/mod.ts";
+import type { Entries, Entry } from "./file_tree.ts";
 import type { DeploymentRecord, Version } from "./record.ts";
 import { hashOf, isDigest, type Shared, wasCompared } from "./shared.ts";
 

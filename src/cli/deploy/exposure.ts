@@ -18,7 +18,8 @@ import { isSame } from "./changes.ts";
 import { withRemovedAcls } from "./removed_acls.ts";
 import type { NodePlan } from "./draft.ts";
 import type { NodeFiles } from "./edits.ts";
-import { type Entry, prefixesOf } from "./file_tree.ts";
+import { prefixesOf } from "../../files/paths/mod.ts";
+import type { Entry } from "./file_tree.ts";
 import { type Acl, type Permissions, type Principal, readPermissions } from "./permissions.ts";
 
 const NO_ACL: Acl = new Map();

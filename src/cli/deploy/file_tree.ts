@@ -22,10 +22,10 @@ import {
   NUMBERED_FILES,
   PathResolver,
 } from "../../files/mod.ts";
-import type { Walk } from "../../files/paths/mod.ts";
+import { prefixesOf, type Walk } from "../../files/paths/mod.ts";
 import { type Infer, isHostFile } from "../../model/mod.ts";
 import type { RootShellHost } from "../ssh/host.ts";
-import { readFields } from "./script.ts";
+import { forEachPath, readFields } from "./script.ts";
 
 export const ENTRY_SCHEMA = v.object({
   path: v.string(),
@@ -65,10 +65,6 @@ export interface FileTree {
 }
 
 const FIELDS = 9;
-
-/** Returns `/a` and `/a/b` for `/a/b`. */
-export const prefixesOf = (path: string): readonly string[] =>
-  path === "/" ? [] : [...prefixesOf(dirname(path)), path];
 
 /** Returns the paths and the directories that lead to them, each once. */
 export function withParents(paths: Iterable<string>): readonly string[] {
@@ -165,32 +161,42 @@ export async function readEntries(
 ): Promise<Entries> {
   if (paths.length === 0) return new Map();
   const tests = exclusionTests(exclude).flatMap((test) => [...test, "-printf", "x", "-o"]);
-  const find = `exec find "$@" -maxdepth 0 \\( ${shellCommand(tests)} -true \\) ` +
-    `-printf '\\0%p\\0%y\\0%m\\0%u:%g\\0%s\\0%T@\\0%l\\0'`;
-  // stat fails for a file without a label, and prints a question mark.
+  // find looks a name up again for each file, which takes longer than all the rest.
+  const owner = "\\( -uid 0 -gid 0 -printf root:root -o -printf %u:%g \\)";
+  const find = `find "$@" -maxdepth 0 \\( ${shellCommand(tests)} -true \\) ` +
+    `-printf '\\0%p\\0%y\\0%m\\0' ${owner} -printf '\\0%s\\0%T@\\0%l\\0%Z\\0'`;
+  // A missing file or label is no error.
+  const script = `exec 3>&1; ! { ${find} 2>&1 >&3; [ $? -le 1 ] || echo find was killed; } |
+grep -v -e "^find: '" -e '^find: getfilecon' >&2`;
   const fields = await readFields(
     host,
-    `set -- ${shellCommand([...new Set(paths)])}
-existing() { for path; do if [ -e "$path" ] || [ -L "$path" ]; then printf '%s\\0' "$path"; fi; done; }
-existing "$@" | xargs -0r ${shellCommand(["sh", "-c", find, "sh"])}
-existing "$@" | xargs -0r stat --printf '%C\\0' 2>/dev/null || :`,
+    forEachPath([...new Set(paths)], shellCommand(["sh", "-c", script, "sh"])),
   );
-  if (fields.length % FIELDS !== 0) host.fail("the files changed while hb read them");
-  const count = fields.length / FIELDS;
-  return new Map(
-    fields.splice(-count, count).map((label, at) => {
-      const [mark, path = "", type = "", mode = "", owner = "", size, time, content = ""] = fields
-        .slice(
-          at * (FIELDS - 1),
-          (at + 1) * (FIELDS - 1),
-        );
-      if (content.includes("\uFFFD")) host.fail(`the target of the link ${path} is not UTF-8`);
-      return [path, {
-        ...{ path, type, mode: parseInt(mode, 8), owner, size: Number(size), content },
-        modified: Number(time),
-        label: label === "?" ? "" : label,
-        isExcluded: mark === "x",
-      }];
-    }),
-  );
+  const entries = new Map<string, Entry>();
+  for (let at = 0; at < fields.length; at += FIELDS) {
+    const [
+      mark,
+      path = "",
+      type = "",
+      mode = "",
+      owner = "",
+      size,
+      time,
+      content = "",
+      label = "",
+    ] = fields.slice(at, at + FIELDS);
+    if (content.includes("\uFFFD")) host.fail(`the target of the link ${path} is not UTF-8`);
+    entries.set(path, {
+      path,
+      type,
+      mode: parseInt(mode, 8),
+      owner,
+      size: Number(size),
+      content,
+      modified: Number(time),
+      label,
+      isExcluded: mark === "x",
+    });
+  }
+  return entries;
 }

@@ -6,7 +6,8 @@ import { possiblyActiveNodesOf } from "../../views/status/mod.ts";
 import type { RootShellHost } from "../ssh/host.ts";
 import { resolveResourceOperand } from "../target.ts";
 import type { Change } from "./changes.ts";
-import { type Entries, prefixesOf } from "./file_tree.ts";
+import { prefixesOf } from "../../files/paths/mod.ts";
+import type { Entries } from "./file_tree.ts";
 import type { Service } from "./service.ts";
 import type { Source } from "./verdict.ts";
 

@@ -15,7 +15,8 @@ import {
   VERSION_VECTOR_SCHEMA,
 } from "../../model/mod.ts";
 import { type RootShellHost, sh } from "../ssh/host.ts";
-import { ENTRY_SCHEMA, prefixesOf } from "./file_tree.ts";
+import { prefixesOf } from "../../files/paths/mod.ts";
+import { ENTRY_SCHEMA } from "./file_tree.ts";
 import { isNumbered } from "../../files/mod.ts";
 
 export const KEPT_REVISIONS = 5;

@@ -85,7 +85,7 @@ export async function surveyNodes(
   const peers = await runAllOrAbort([...others.entries()], async ([at, host]) => {
     const peer = await readNodeFiles(
       host,
-      await readEntries(host, paths),
+      await entriesAt(host, paths, trees[at]?.entries),
       await readRecord(host, id),
       resource,
       config,
@@ -151,6 +151,21 @@ export async function readNodeFiles(
     shared: await readShared(host, resource, peers),
     addresses: await readOwnAddresses(host, config),
   };
+}
+
+/** Reads only the paths that the host's own tree lacks. */
+async function entriesAt(
+  host: RootShellHost,
+  paths: readonly string[],
+  tree: Entries = new Map(),
+): Promise<Entries> {
+  const others = await readEntries(host, paths.filter((path) => !tree.has(path)));
+  const entries = new Map<string, Entry>();
+  for (const path of paths) {
+    const entry = tree.get(path) ?? others.get(path);
+    if (entry !== undefined) entries.set(path, entry);
+  }
+  return entries;
 }
 
 /** Returns the deployed paths that no longer exist. */

@@ -11,4 +11,4 @@ export {
   type PathPermissions,
 } from "./trust.ts";
 export { TRUST_FUNCTIONS, trustShellCode } from "./trust_shell.ts";
-export { type Component, type Walk, walk } from "./walk.ts";
+export { type Component, prefixesOf, type Walk, walk } from "./walk.ts";

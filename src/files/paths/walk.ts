@@ -1,5 +1,5 @@
 /** Follows a path through its directories and symbolic links, as the kernel does. */
-import { join } from "node:path";
+import { dirname } from "node:path";
 
 /** A file, directory or link, under a path that passes through no link. */
 export interface Component {
@@ -34,19 +34,32 @@ export function walk<C extends Component>(
   const names = [".", ...namesOf(path)];
   let real = "/";
   for (let name; (name = names.shift()) !== undefined;) {
-    const next = join(real, name);
+    const next = childOf(real, name);
     const component = lookUp(next);
     if (component !== null) way.push(component);
     if (component?.type === "l") {
       if (component.target.startsWith("/")) real = "/";
       names.unshift(...namesOf(component.target));
-      links.push([component, join(real, ...names)]);
+      links.push([component, names.reduce(childOf, real)]);
     } else real = next;
     if (component === null || links.length > MAX_LINKS) {
-      return { way, links, real: join(real, ...names), end: null };
+      return { way, links, real: names.reduce(childOf, real), end: null };
     }
   }
   return { way, links, real, end: way.at(-1) ?? null };
+}
+
+/** `join` would normalize the whole path again, which takes most of a walk's time. */
+function childOf(real: string, name: string): string {
+  if (name === "." || name === "..") return name === "." ? real : dirname(real);
+  return real === "/" ? `/${name}` : `${real}/${name}`;
+}
+
+/** Returns `/a` and `/a/b` for `/a/b`. */
+export function prefixesOf(path: string): readonly string[] {
+  const prefixes: string[] = [];
+  for (let end = 0; (end = path.indexOf("/", end + 1)) > 0;) prefixes.push(path.slice(0, end));
+  return path === "/" ? [] : [...prefixes, path];
 }
 
 const namesOf = (path: string): readonly string[] =>
