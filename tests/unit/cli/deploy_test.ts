@@ -7,7 +7,7 @@ import { main } from "../../../src/cli/mod.ts";
 import { RootShellHost } from "../../../src/cli/ssh/host.ts";
 import type { NodeView, UnitView } from "../../../src/engine/node/mod.ts";
 import type { ShellScriptResult } from "../../../src/host/mod.ts";
-import { asNodeName, asUnitName } from "../../../src/model/mod.ts";
+import { asNodeName, asUnitName, type HealthCheckStatus } from "../../../src/model/mod.ts";
 import { TWO_NODES } from "../../support/cluster_config.ts";
 import * as views from "../views/status/documents.ts";
 import { grant } from "./acl.ts";
@@ -48,7 +48,9 @@ class Cluster {
   members: readonly string[] = ["nginx"];
   exclude: readonly string[] = [];
   /** The status of the units besides nginx. */
-  units: readonly UnitView[] = [];
+  units: () => readonly UnitView[] = () => [];
+  /** The daemons' results of the check of nginx. */
+  checkOn: (node: string) => HealthCheckStatus | undefined = () => undefined;
 
   constructor(readonly root: string) {}
 
@@ -81,7 +83,9 @@ class Cluster {
 
   #statusOf(self: string) {
     const places = NODES.map((node) =>
-      views.reportOnNode(node, this.stopped.includes(node) ? "stopped" : "started")
+      views.reportOnNode(node, this.stopped.includes(node) ? "stopped" : "started", {
+        check: this.checkOn(node),
+      })
     );
     const unit = views.unitViewOf([views.resourceViewOf("nginx", "lsb:nginx", places)]);
     return views.statusDocumentOf({
@@ -90,7 +94,7 @@ class Cluster {
         views.peerView(),
         views.peerView({ name: views.n3, ...this.third }),
       ],
-      units: [{ ...unit, holders: [views.n1] }, ...this.units],
+      units: [{ ...unit, holders: [views.n1] }, ...this.units()],
     }, { madeBy: asNodeName(self) });
   }
 
@@ -115,7 +119,7 @@ class Cluster {
   #ioOf(self: string, stdin = "") {
     const [own, home] = [`${this.root}/node`, `${this.root}/${self}`];
     return fakeIo({
-      documents: [this.#statusOf(self)],
+      status: () => this.#statusOf(self),
       files: { "/dev/stdin": stdin },
       activeConfig: `[cluster]\nname = "shop"\n${TWO_NODES}[[node]]\nname = "n3"
 [[group]]\nname = "web"\nmembers = ${JSON.stringify(this.members)}
@@ -806,7 +810,7 @@ test("ignores the check of a virtual IP that the administrator has stopped", asy
   c.members = ["nginx", "vip6"];
   c.toml = ADDRESS;
   const address = views.unitViewOf([views.resourceViewOf("vip6", "hb:vip", [])]);
-  c.units = [{ ...address, name: asUnitName("blog"), targetRole: "stopped" }];
+  c.units = () => [{ ...address, name: asUnitName("blog"), targetRole: "stopped" }];
   await c.on("n1", "echo bad >conf/main");
   const { code, output } = await c.deploy("nginx", "--yes");
   assertEquals(code, 0, output);
@@ -828,3 +832,82 @@ test("prints the command that accepts a login on a virtual IP", async (c) => {
     await server.shutdown();
   }
 });
+
+interface Move {
+  /** The word that n1 deploys. A server that has loaded "bad" fails only on the virtual IP. */
+  readonly edit: string;
+  /** The virtual IP leaves n1 for n2 when this node reloads. */
+  readonly at: string;
+  /** The virtual IP is back on n1 after the deployment's checks. */
+  readonly returns?: boolean;
+  /** The check failed on this node before the deployment. */
+  readonly failing?: string;
+  /** The virtual IP refuses requests from other nodes. */
+  readonly isPrivate?: boolean;
+}
+
+/** The server stands for loopback during the steps, and for the virtual IP after the last one. */
+async function deployDuringMove(c: Cluster, { edit, at, returns, failing, isPrivate }: Move) {
+  const read = (path: string): string => Deno.readTextFileSync(`${c.root}/${path}`);
+  const hasMoved = (): boolean => read("log").includes(`reload ${at}`);
+  const isBad = (node: string): boolean => node === failing || read(`${node}/loaded`) === "bad\n";
+  const holder = (): string => hasMoved() && !returns ? "n2" : "n1";
+  c.third = { witness: true };
+  await c.deploy("nginx", "--yes", "--no-reload");
+  const record = (): string => read("n1/state/deployments/nginx/record.json");
+  const first = record();
+  const isOver = (): boolean => record() !== first;
+  const server = Deno.serve(
+    { hostname: "127.0.0.1", port: 0, onListen: () => {} },
+    () => new Response("", { status: isOver() && (isPrivate || isBad(holder())) ? 500 : 200 }),
+  );
+  c.members = ["nginx", "vip6"];
+  c.toml = `check = { http = "http://localhost:${server.addr.port}/", timeout = "60s" }
+${ADDRESS.replace(/check = .*/, "")}`;
+  c.checkOn = (node) => {
+    const fails = node === failing || (node === holder() && isBad(node));
+    return { name: "", state: fails ? "failing" : "passing", detail: fails ? "status 500" : "" };
+  };
+  c.units = () => {
+    const history = [views.operationEntry({ wall: hasMoved() ? 2000 : 1000 })];
+    const report = views.reportOnNode(asNodeName(holder()), "started", { history });
+    const unit = views.unitViewOf([views.resourceViewOf("vip6", "hb:vip", [report])]);
+    return [{ ...unit, name: asUnitName("address") }];
+  };
+  try {
+    await everywhere(c, "cp conf/main loaded");
+    await c.on("n1", `echo ${edit} >conf/main`);
+    return await c.deploy("nginx", "--yes");
+  } finally {
+    await server.shutdown();
+  }
+}
+
+for (
+  const [name, move] of Object.entries<Move>({
+    "moves away from the last node": { edit: "bad", at: "n1" },
+    "moves before the last node's turn": { edit: "bad", at: "n2" },
+    "moves away and returns": { edit: "bad", at: "n1", returns: true },
+  })
+) {
+  test(`rejects an edit that fails on a virtual IP that ${name}`, async (c) => {
+    const { code, output } = await deployDuringMove(c, move);
+    const files = await everywhere(c, "cat conf/main loaded");
+    assertEquals([code, files], [1, "old old, old old, old old"], output);
+    assertMatch(output, /vip6 has moved.* no longer does: status 500[^]*Your edits are in/);
+  });
+}
+
+for (
+  const [name, move] of Object.entries<Move>({
+    "for another reason": { edit: "new", at: "n1" },
+    "and refuses other nodes": { edit: "new", at: "n1", isPrivate: true },
+    "to a node whose check failed before": { edit: "new", at: "n1", failing: "n2" },
+    "from a node whose check failed before": { edit: "bad", at: "n1", failing: "n1" },
+  })
+) {
+  test(`keeps an edit if the virtual IP moves ${name}`, async (c) => {
+    const { code, output } = await deployDuringMove(c, move);
+    assertEquals([code, await c.on("n2", "cat loaded")], [0, `${move.edit}\n`], output);
+  });
+}

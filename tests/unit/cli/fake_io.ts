@@ -30,6 +30,8 @@ export interface FakeIoSetup {
    * is running.
    */
   readonly documents?: readonly StatusDocument[];
+  /** Replaces `documents` if the status depends on the command's effects. */
+  readonly status?: () => StatusDocument;
   /** The text of the active configuration. */
   readonly activeConfig?: string;
   /**
@@ -53,7 +55,7 @@ export function fakeIo(scene: FakeIoSetup = {}): FakeIo {
   const files = scene.files ?? {};
   let now = 0;
   const app = createControlApp(
-    () => documents[0] as StatusDocument,
+    scene.status ?? (() => documents[0] as StatusDocument),
     (request) => {
       requests.push(request);
       return Promise.resolve(scene.refusal ?? null);
@@ -146,7 +148,7 @@ export function fakeIo(scene: FakeIoSetup = {}): FakeIo {
     }),
     request: async (socket, method, path, body) => {
       sockets.add(socket);
-      if (documents.length === 0) {
+      if (documents.length === 0 && !scene.status) {
         return refuse({ kind: "noDaemon", why: `Cannot talk to the daemon on ${socket}` });
       }
       const init = method === "POST" ? { method, body: JSON.stringify(body) } : { method };
