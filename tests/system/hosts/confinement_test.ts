@@ -149,6 +149,14 @@ cp ${SITE}/tls/shop.crt /srv/common; ln -s ../../common/shop.crt /srv/own/ssl; c
       const linked = "access_log /srv/own/a.log; ssl_trusted_certificate /srv/own/ssl/shop.crt;";
       assertMatch(await beside(linked), /^(passed|unknown)$/);
     });
+    await t.step("a module that lacks a library fails, also behind a link", async () => {
+      await host.shell(`mkdir /opt/modules; ln -s modules /opt/linked
+sed s/libc.so.6/libQ.so.6/ /usr/lib/apache2/modules/mod_mpm_event.so >/opt/modules/m.so`);
+      for (const directory of ["modules", "linked"]) {
+        await host.write("/opt/m.conf", `load_module /opt/${directory}/m.so; events {}`, 0o644);
+        assertMatch(await test(host, [...NGINX, "-c", "/opt/m.conf"]), /libQ/);
+      }
+    });
     await t.step("a log directory may be below a link", async () => {
       await host.shell("mkdir -p /srv/sites/a; ln -s /srv/sites /var/log/nginx/sites");
       assertEquals(await beside("access_log /var/log/nginx/sites/a/a.log;"), "passed");

@@ -24,10 +24,11 @@ reports_host_fault() {
     errors 'cannot load certificate|SSL_CTX_use_' | grep -qv 'No such file'
 }
 
-# True if the host has each quoted file that the test lacks, as behind a relative link in a stand-in.
+# True if each quoted file that the test lacks exists behind a link, which a stand-in may break. The
+# dynamic loader quotes a module, but not the library that is missing.
 lacks_only_in_view() {
-  set -- $(errors 'No such file' | grep -oE '"/[^"]+"' | tr -d '"')
-  for path; do [ -e "$path" ] || return; done
+  set -- $(errors 'No such file' | grep -v 'shared object' | grep -oE '"/[^"]+"' | tr -d '"')
+  for path; do [ -e "$path" ] && [ "$(realpath "$path")" != "$(realpath -s "$path")" ] || return; done
   [ $# -gt 0 ]
 }
 
