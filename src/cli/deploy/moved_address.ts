@@ -41,7 +41,8 @@ export interface Rejection {
 
 const POLL: Millis = 250;
 
-export type AddressWatch = () => Promise<Rejection | null>;
+/** @param healthy the nodes whose check has passed in their own step. */
+export type AddressWatch = (healthy: ReadonlySet<NodeName>) => Promise<Rejection | null>;
 
 /** Call it before the first step, and its result after the last. */
 export async function watchAddresses(
@@ -56,13 +57,15 @@ export async function watchAddresses(
     return status.ok ? status.value : abortProcedure(status.problem.text);
   };
   const before = await fetchStatus();
-  return async () => {
+  return async (healthy) => {
     const after = await fetchStatus();
     const moved = watches.filter(({ address }) => {
       const [old, now] = [holderOf(address, before), holderOf(address, after)];
       return old?.node !== now?.node || old?.since !== now?.since;
     });
-    const rejections = await Promise.all(moved.map((one) => judge(one, before, fetchStatus, io)));
+    const rejections = await Promise.all(
+      moved.map((one) => judge(one, before, healthy, fetchStatus, io)),
+    );
     return rejections.find((one) => one !== null) ?? null;
   };
 }
@@ -86,6 +89,7 @@ function watchesOf(service: Service): readonly Watch[] {
 async function judge(
   { address, resource, check }: Watch,
   before: StatusDocument,
+  healthy: ReadonlySet<NodeName>,
   fetchStatus: () => Promise<StatusDocument>,
   io: CliIo,
 ): Promise<Rejection | null> {
@@ -98,7 +102,7 @@ async function judge(
     const [status, isLate] = [await fetchStatus(), io.now() >= end];
     const to = holderOf(address, status)?.node;
     if (to !== undefined) {
-      if (checkOn(to, resource, before)?.state === "failing") return null;
+      if (checkOn(to, resource, before)?.state === "failing" && !healthy.has(to)) return null;
       const { state, detail = "" } = checkOn(to, resource, status) ?? {};
       // The start of an address waits for its own check, which is pending until it passes.
       if (state === "failing" || (isLate && state === "pending" && resource === address)) {

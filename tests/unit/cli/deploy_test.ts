@@ -842,24 +842,29 @@ interface Move {
   readonly returns?: boolean;
   /** The check failed on this node before the deployment. */
   readonly failing?: string;
+  /** The deployment repairs that check on loopback. */
+  readonly repairs?: boolean;
   /** The virtual IP refuses requests from other nodes. */
   readonly isPrivate?: boolean;
 }
 
 /** The server stands for loopback during the steps, and for the virtual IP after the last one. */
-async function deployDuringMove(c: Cluster, { edit, at, returns, failing, isPrivate }: Move) {
+async function deployDuringMove(c: Cluster, move: Move) {
+  const { edit, at, returns, failing, repairs, isPrivate } = move;
   const read = (path: string): string => Deno.readTextFileSync(`${c.root}/${path}`);
   const hasMoved = (): boolean => read("log").includes(`reload ${at}`);
   const isBad = (node: string): boolean => node === failing || read(`${node}/loaded`) === "bad\n";
   const holder = (): string => hasMoved() && !returns ? "n2" : "n1";
   c.third = { witness: true };
   await c.deploy("nginx", "--yes", "--no-reload");
-  const record = (): string => read("n1/state/deployments/nginx/record.json");
-  const first = record();
-  const isOver = (): boolean => record() !== first;
+  const record = (node: string): string => read(`${node}/state/deployments/nginx/record.json`);
+  const first = { n1: record("n1"), n2: record("n2") };
+  const isDone = (node: "n1" | "n2"): boolean => record(node) !== first[node];
+  const fails = (): boolean =>
+    isDone("n1") ? isPrivate || isBad(holder()) : !isDone("n2") && failing === "n2" && !repairs;
   const server = Deno.serve(
     { hostname: "127.0.0.1", port: 0, onListen: () => {} },
-    () => new Response("", { status: isOver() && (isPrivate || isBad(holder())) ? 500 : 200 }),
+    () => new Response("", { status: fails() ? 500 : 200 }),
   );
   c.members = ["nginx", "vip6"];
   c.toml = `check = { http = "http://localhost:${server.addr.port}/", timeout = "60s" }
@@ -888,6 +893,7 @@ for (
     "moves away from the last node": { edit: "bad", at: "n1" },
     "moves before the last node's turn": { edit: "bad", at: "n2" },
     "moves away and returns": { edit: "bad", at: "n1", returns: true },
+    "moves to a node that it has repaired": { edit: "bad", at: "n1", failing: "n2", repairs: true },
   })
 ) {
   test(`rejects an edit that fails on a virtual IP that ${name}`, async (c) => {
