@@ -3,7 +3,8 @@
  * its origin.
  */
 import { formatTomlValue, parseIpNetwork, type TomlValue } from "../../config/mod.ts";
-import { escapeUnprintable, isObjectPrototypeProperty } from "../../base/mod.ts";
+import { escapeUnprintable } from "../../base/mod.ts";
+import { Namespace } from "./namespace.ts";
 import type { SourceStatement, StatementConversionTracker } from "./statement.ts";
 
 /**
@@ -70,7 +71,11 @@ export interface ConversionSupportFile {
 
 export class ConvertedConfigBuilder {
   readonly attachments: ConversionSupportFile[] = [];
-  readonly #tables: ConvertedTomlTableBuilder[] = [];
+  readonly #tables = new Map<ConfigTableHeader, ConvertedTomlTableBuilder[]>(
+    ORDER.map((header) => [header, []]),
+  );
+  readonly #names = new Namespace();
+  readonly #locationNames = new Namespace();
 
   constructor(readonly account: StatementConversionTracker) {}
 
@@ -81,13 +86,15 @@ export class ConvertedConfigBuilder {
   table(header: ConfigTableHeader): ConvertedTomlTableBuilder {
     const there = header.startsWith("[[") ? undefined : this.tables(header)[0];
     if (there !== undefined) return there;
-    const table = new ConvertedTomlTableBuilder(header, this.account);
-    this.#tables.push(table);
+    const others = header === "[[location]]" ? this.#locationNames : null;
+    const names = NAMED.has(header) ? this.#names : others;
+    const table = new ConvertedTomlTableBuilder(header, this.account, names);
+    this.#tables.get(header)?.push(table);
     return table;
   }
 
   tables(header: ConfigTableHeader): readonly ConvertedTomlTableBuilder[] {
-    return this.#tables.filter((table) => table.header === header);
+    return [...this.#tables.get(header) ?? []];
   }
 
   /**
@@ -95,21 +102,17 @@ export class ConvertedConfigBuilder {
    * possible.
    */
   freeName(wanted: string): string {
-    const plain = toValidConfigObjectName(wanted, MAX_NAME);
-    const taken = new Set(
-      this.#tables.flatMap((table) => NAMED.has(table.header) ? table.get("name") ?? [] : []),
-    );
-    const isFree = (name: string) =>
-      name !== "" && !taken.has(name) && !isObjectPrototypeProperty(name);
-    let name = plain;
-    for (let number = 2; !isFree(name); number += 1) name = `${plain || "resource"}-${number}`;
-    return name;
+    return this.#names.free(toValidConfigObjectName(wanted, MAX_NAME));
+  }
+
+  /** Returns a name that no location has either. */
+  freeLocationName(wanted: string): string {
+    return this.#locationNames.free(this.freeName(wanted));
   }
 
   /** The TOML lines of all tables, omitting those that have neither a key nor a comment. */
   get lines(): readonly string[] {
-    return this.#tables
-      .toSorted((one, other) => tableOrderOf(one) - tableOrderOf(other))
+    return [...this.#tables.values()].flat()
       .flatMap((table) => table.isEmpty ? [] : [...table.lines, ""]);
   }
 }
@@ -132,15 +135,17 @@ export function prefixLengthOfNetmask(netmask: string): number | undefined {
   return bits.length === 32 ? /^(1+)0*$/.exec(bits)?.[1]?.length : undefined;
 }
 
-const tableOrderOf = ({ header }: ConvertedTomlTableBuilder): number =>
-  ORDER.findIndex((each) => each === header);
-
 export class ConvertedTomlTableBuilder {
   readonly #entries: Entry[] = [];
   readonly #notes: string[] = [];
   readonly #inner: ConvertedTomlTableBuilder[] = [];
 
-  constructor(readonly header: string, readonly account: StatementConversionTracker) {}
+  /** @param names records the table's name. */
+  constructor(
+    readonly header: string,
+    readonly account: StatementConversionTracker,
+    private readonly names: Namespace | null = null,
+  ) {}
 
   /**
    * Sets a key and marks its input statements as converted. Setting a key again replaces its value,
@@ -148,6 +153,7 @@ export class ConvertedTomlTableBuilder {
    */
   set(key: string, value: TomlValue, origin: ConvertedValueOrigin): this {
     for (const statement of statementsOf(origin)) this.account.carried(statement);
+    if (key === "name") this.names?.add(String(value));
     const at = this.#entries.findIndex((entry) => entry.key === key);
     this.#entries.splice(at === -1 ? this.#entries.length : at, 1, { key, value, origin });
     return this;

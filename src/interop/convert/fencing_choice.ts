@@ -9,6 +9,7 @@ import { wrapTomlComment } from "./draft.ts";
 import { ClusterTomlEditBuffer } from "./edit/edited_file.ts";
 import {
   disablesFencing,
+  hasFenceDevice,
   keepsResourcesWithoutQuorum,
   requireQuorum,
   selectProtected,
@@ -42,7 +43,7 @@ export function keepFencingChoice(
     file.note(reason);
     const comment = wrapTomlComment(`${reason}.`).join("\n");
     file.apply((text) => ok(text.replace(/^\[fencing\].*$/m, (header) => `${header}\n${comment}`)));
-  } else noteWaitingResources(file);
+  } else if (source.kind !== "none") noteWaitingResources(file);
   return { lines: [...file.text.trimEnd().split("\n"), ""], notes: [...file.notes] };
 }
 
@@ -50,8 +51,9 @@ export function keepFencingChoice(
 function optOut(file: ClusterTomlEditBuffer, program: string): string | null {
   const waiting = waitingResources(file);
   if (waiting.length === 0) return null;
+  const risk = describeRisk(file, program, waiting);
   file.set(["fencing", "enabled"], false);
-  return describeRisk(file, program, waiting);
+  return risk;
 }
 
 /** Removes an opt-out that no resource needs, because it would also cover later ones. */
@@ -62,7 +64,7 @@ function reviewOptOut(file: ClusterTomlEditBuffer): string | null {
     return describeRisk(file, "Pacemaker with stonith-enabled=false", exposed);
   }
   // Without the opt-out, hb would use the devices that the source has switched off.
-  if (file.entries("fence").length > 0) return null;
+  if (hasFenceDevice(file)) return null;
   const isAlone = Object.keys(file.root["fencing"] ?? {}).length === 1;
   file.unset(isAlone ? ["fencing"] : ["fencing", "enabled"]);
   return null;
@@ -87,7 +89,7 @@ const describeRisk = (
 ): string =>
   `Takeover without fencing, as in ${source}: in a network partition, ${listed(resources)} can ` +
   "run on two nodes and lose data. To prevent that, " +
-  (file.entries("fence").length > 0 ? "test the fence devices" : "add a [[fence]]") +
+  (hasFenceDevice(file) ? "test the fence devices" : "add a [[fence]]") +
   " and remove fencing.enabled";
 
 const MAX_LISTED = 5;

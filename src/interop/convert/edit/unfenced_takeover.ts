@@ -19,9 +19,12 @@ export const keepsResourcesWithoutQuorum = (file: ClusterTomlEditBuffer): boolea
 export const disablesFencing = (file: ClusterTomlEditBuffer): boolean =>
   asTomlTable(file.root["fencing"])["enabled"] === false;
 
+export const hasFenceDevice = (file: ClusterTomlEditBuffer): boolean =>
+  asTomlTables(file.root["fence"]).length > 0;
+
 /** The result of `selectProtected`, unless the file has a fence device. */
 export const unfencedResources: typeof selectProtected = (file, select) =>
-  file.entries("fence").length > 0 ? [] : selectProtected(file, select);
+  hasFenceDevice(file) ? [] : selectProtected(file, select);
 
 /**
  * Applies a rule that selects protected resources. A draft may still have errors or placeholders;
@@ -33,7 +36,8 @@ export function selectProtected(
 ): readonly string[] {
   const { config } = parseConfig(file.text, "");
   if (config !== null) {
-    return [...select(config)].filter((id) => resourcesThatMustRunOnce(config).has(id));
+    const once = resourcesThatMustRunOnce(config);
+    return [...select(config)].filter((id) => once.has(id));
   }
   const everywhere = asTomlTables(file.root["clone"])
     .flatMap(({ of, promotable, max, unique }) => promotable || max || unique ? [] : [of]);

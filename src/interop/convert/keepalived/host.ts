@@ -16,7 +16,16 @@ export interface KeepalivedHost {
   readonly nameFrom: string;
   /** The host's parsed configuration, or null if its file was not given. */
   readonly entries: readonly KeepalivedDirective[] | null;
+  /** The same entries by keyword. */
+  readonly blocks: ReadonlyMap<string, readonly KeepalivedDirective[]>;
 }
+
+const parsed = (
+  entries: readonly KeepalivedDirective[],
+): Pick<KeepalivedHost, "entries" | "blocks"> => ({
+  entries,
+  blocks: Map.groupBy(entries, ({ keyword }) => keyword),
+});
 
 const AS_UNAME = "must match uname -n";
 const UNKNOWN =
@@ -43,7 +52,7 @@ export function readKeepalivedHosts(
         name: sanitizeNodeName(id) ?? formatMissingValuePlaceholder(`host ${position + 1}`),
         nameFrom: `(*) from the @${id} lines; ${AS_UNAME}, which can differ ` +
           "if keepalived was started with -i",
-        entries: reader.read(id),
+        ...parsed(reader.read(id)),
       }))
       : [{
         name: name ??
@@ -53,7 +62,7 @@ export function readKeepalivedHosts(
           : name === null
           ? UNKNOWN
           : `(*) guessed from the file path; ${AS_UNAME}`,
-        entries: reader.read(name),
+        ...parsed(reader.read(name)),
       }];
     reader.finish();
     return own;
@@ -79,6 +88,7 @@ export const placeholderVrrpPeerHost = (number: number, isOnly: boolean): Keepal
   name: formatMissingValuePlaceholder(isOnly ? "other host" : `other host ${number}`),
   nameFrom: UNKNOWN,
   entries: null,
+  blocks: new Map(),
 });
 
 /**
@@ -105,9 +115,9 @@ const nameWithin = (part: string): string | null =>
 
 /** Returns the top-level blocks with this keyword in the host's file. */
 export const topLevelBlocksOf = (
-  { entries }: KeepalivedHost,
+  { blocks }: KeepalivedHost,
   keyword: string,
-): readonly KeepalivedDirective[] => (entries ?? []).filter((entry) => entry.keyword === keyword);
+): readonly KeepalivedDirective[] => blocks.get(keyword) ?? [];
 
 /** The last line with this keyword in the host's `global_defs`. */
 export const findGlobalDef = (

@@ -55,10 +55,12 @@ export function reportSeparateNetworks(
   reporter: KeepalivedConversionReporter,
 ): void {
   const all = units.flatMap(({ routers }) => routers.flat());
+  const hosts = new Set(all.map(({ host }) => host));
+  const counts = new Map(hosts.values().map((host) => [host, interfacesOn(host, all).size]));
   for (const { routers } of units) {
     const own = routers.flat();
     const isSeparate = (host: KeepalivedHost): boolean =>
-      interfacesOn(host, own).size < interfacesOn(host, all).size;
+      interfacesOn(host, own).size < (counts.get(host) ?? 0);
     const first = own.find(({ host }) => isSeparate(host));
     const entry = first?.directives.get("interface");
     if (first === undefined || entry === undefined) continue;

@@ -54,11 +54,7 @@ export function addNamedLocationConstraint(
   draft: ConvertedConfigBuilder,
   wanted: string,
 ): ConvertedTomlTableBuilder {
-  const taken = new Set(draft.tables("[[location]]").map((table) => table.get("name")));
-  const base = draft.freeName(wanted);
-  let name = base;
-  for (let number = 2; taken.has(name); number += 1) name = `${base}-${number}`;
-  return draft.table("[[location]]").set("name", name, "");
+  return draft.table("[[location]]").set("name", draft.freeLocationName(wanted), "");
 }
 
 const limited = (score: number): number =>

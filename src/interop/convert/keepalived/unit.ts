@@ -43,15 +43,19 @@ export function readVrrpInstancesAndSyncGroups(
     topLevelBlocksOf(host, "vrrp_instance").map((entry) => readVrrpInstance(host, entry, reporter))
   );
   const routers = routersOf(instances, reporter);
-  const groups = hosts.flatMap((host) =>
-    topLevelBlocksOf(host, "vrrp_sync_group").map((entry) =>
-      readGroup(host, entry, routers, reporter)
-    )
+  const groups = hosts.flatMap((host) => {
+    const byName = Map.groupBy(routers, (router) => router.find((one) => one.host === host)?.name);
+    return topLevelBlocksOf(host, "vrrp_sync_group")
+      .map((entry) => readGroup(host, entry, byName, reporter));
+  });
+  const memberships = Map.groupBy(
+    groups.flatMap((group) => [...new Set(group.members)].map((router) => ({ group, router }))),
+    ({ router }) => router,
   );
   const placed = new Set<VrrpVirtualRouter>();
   return routers.flatMap((router): readonly VrrpInstanceOrSyncGroup[] => {
     if (placed.has(router)) return [];
-    const around = groups.filter(({ members }) => members.includes(router));
+    const around = memberships.get(router)?.map(({ group }) => group) ?? [];
     const members = new Set([router, ...around.flatMap((group) => group.members)]);
     const own = [...members].filter((member) => !placed.has(member));
     own.forEach((member) => placed.add(member));
@@ -68,15 +72,13 @@ function routersOf(
 ): readonly VrrpVirtualRouter[] {
   const routers: VrrpInstance[][] = [];
   for (const instances of hosts) {
-    const free = new Set(routers);
+    const free = Map.groupBy(routers, ([first]) => first && routerIdOf(first));
     for (const instance of instances) {
-      const same = [...free].filter(([first]) =>
-        first && routerIdOf(first) === routerIdOf(instance)
-      );
+      const same = free.get(routerIdOf(instance)) ?? [];
       const router = same.find(([first]) => first?.name === instance.name) ?? same[0];
       if (router === undefined) routers.push([instance]);
       else router.push(instance);
-      if (router !== undefined) free.delete(router);
+      if (router !== undefined) same.splice(same.indexOf(router), 1);
     }
   }
   for (const instance of routers.filter(({ length }) => length < hosts.length).flat()) {
@@ -95,7 +97,7 @@ const routerIdOf = ({ directives }: VrrpInstance): string =>
 function readGroup(
   host: KeepalivedHost,
   entry: KeepalivedDirective,
-  routers: readonly VrrpVirtualRouter[],
+  routers: ReadonlyMap<string | undefined, readonly VrrpVirtualRouter[]>,
   reporter: KeepalivedConversionReporter,
 ): VrrpSyncGroup {
   const own = (entry.block ?? []).filter(({ keyword }) => keyword !== "group");
@@ -104,9 +106,7 @@ function readGroup(
   const lines = lists.flatMap(({ block }) => block ?? []);
   const members = lines.flatMap((line) =>
     [line.keyword, ...line.args].flatMap((name) => {
-      const found = routers.filter((router) =>
-        router.some((instance) => instance.host === host && instance.name === name)
-      );
+      const found = routers.get(name) ?? [];
       if (found.length === 0) {
         reporter.refused(
           line,

@@ -22,6 +22,7 @@ import {
   cibChangeToAdd,
   cibChangeToDelete,
   type PcsCommandToCibChanges,
+  type PcsParseContext,
   requireValidCibId,
   sanitizeCibId,
   uniqueCibId,
@@ -115,9 +116,9 @@ export const readLocationAddCommand: PcsCommandToCibChanges = (
   }, config);
 };
 
-export const readLocationCommand: PcsCommandToCibChanges = (command, { config }) => {
+export const readLocationCommand: PcsCommandToCibChanges = (command, context) => {
   const [subject = "", verb, ...rest] = command.words;
-  if (verb === "rule") return [ruleLocation(subject, rest, config)];
+  if (verb === "rule") return [ruleLocation(subject, rest, context)];
   if (verb !== "prefers" && verb !== "avoids") throwPcsError(formatPcsUsage(command));
   const [name, attributes] = readSubject(subject);
   const scores = parseNameValueWords(
@@ -127,16 +128,20 @@ export const readLocationCommand: PcsCommandToCibChanges = (command, { config })
     validScore(given);
     const score = verb === "prefers" ? given : `-${given}`.replace("--", "").replace("+", "");
     const id = sanitizeCibId(`location-${name}-${node}-${score}`);
-    return nodeLocation({ id, ...attributes, node, score }, config);
+    return nodeLocation({ id, ...attributes, node, score }, context.config);
   });
 };
 
-function ruleLocation(subject: string, words: readonly string[], config: ClusterConfig): CibChange {
+function ruleLocation(
+  subject: string,
+  words: readonly string[],
+  context: PcsParseContext,
+): CibChange {
   const [name, attributes] = readSubject(subject);
   const start = words.findIndex((word) => !/^[\w-]+=/.test(word));
   if (start < 0) throwPcsError("the rule has no expression");
   const {
-    "constraint-id": id = uniqueCibId(`location-${name}`, config),
+    "constraint-id": id = uniqueCibId(`location-${name}`, context),
     "resource-discovery": discovery,
     ...options
   } = readOptions(
@@ -167,7 +172,7 @@ function rejectDuplicate(
   throwPcsError(`duplicate constraint: ${duplicate.id} already exists; use --force to add another`);
 }
 
-export const readColocationAddCommand: PcsCommandToCibChanges = (command, { config }) => {
+export const readColocationAddCommand: PcsCommandToCibChanges = (command, context) => {
   const rest = [...command.words];
   // RHEL 7 also accepts two resources without "with", but then no role before either.
   const [, second, third = "="] = rest;
@@ -185,13 +190,13 @@ export const readColocationAddCommand: PcsCommandToCibChanges = (command, { conf
   const hasRole = (role: string | null, name: string): boolean =>
     (role ?? "started") === (options[name]?.toLowerCase() ?? "started");
   rejectDuplicate(
-    config.colocations.find((old) =>
+    context.config.colocations.find((old) =>
       old.resource === rsc && old.with === other && hasRole(old.resourceRole, "rsc-role") &&
       hasRole(old.withRole, "with-rsc-role")
     ),
     command,
   );
-  const id = uniqueCibId(`colocation-${rsc}-${other}-${score}`, config);
+  const id = uniqueCibId(`colocation-${rsc}-${other}-${score}`, context);
   return [
     cibChangeToAdd(
       buildCibElement("rsc_colocation", { id, rsc, "with-rsc": other, score, ...options }),
@@ -202,7 +207,7 @@ export const readColocationAddCommand: PcsCommandToCibChanges = (command, { conf
 const SYMMETRY = { symmetrical: "symmetrical=true", nonsymmetrical: "symmetrical=false" };
 const ORDER_OPTIONS = "id kind score symmetrical require-all";
 
-export const readOrderAddCommand: PcsCommandToCibChanges = (command, { config }) => {
+export const readOrderAddCommand: PcsCommandToCibChanges = (command, context) => {
   const rest = [...command.words];
   const action = (): string => ACTIONS.includes(rest[0] ?? "") && rest.shift() || "start";
   const firstAction = action();
@@ -215,7 +220,7 @@ export const readOrderAddCommand: PcsCommandToCibChanges = (command, { config })
     ORDER_OPTIONS,
   );
   rejectDuplicate(
-    config.orders.find((old) =>
+    context.config.orders.find((old) =>
       old.first === first && old.then === then && old.firstAction === firstAction &&
       old.thenAction === thenAction
     ),
@@ -223,7 +228,7 @@ export const readOrderAddCommand: PcsCommandToCibChanges = (command, { config })
   );
   const id = uniqueCibId(
     `order-${first}-${then}-${options["kind"] ?? options["score"] ?? "mandatory"}`,
-    config,
+    context,
   );
   const actions = { "first-action": firstAction, "then-action": thenAction };
   return [
@@ -232,7 +237,7 @@ export const readOrderAddCommand: PcsCommandToCibChanges = (command, { config })
 };
 
 export const resourceSetConstraintReader =
-  (type: "order" | "colocation"): PcsCommandToCibChanges => ({ words }, { config }) => {
+  (type: "order" | "colocation"): PcsCommandToCibChanges => ({ words }, context) => {
     const clauses = splitPcsClauses(words, (word) => word === "set" || word === "setoptions");
     const sets = clauses.filter(({ keyword }) => keyword !== "setoptions").map(({ words }) => {
       const ids = words.filter((word) => !word.includes("="));
@@ -257,7 +262,7 @@ export const resourceSetConstraintReader =
       cibChangeToAdd(
         buildCibElement(
           `rsc_${type}`,
-          { id: uniqueCibId(`${type}_set_${initials}`, config), ...options },
+          { id: uniqueCibId(`${type}_set_${initials}`, context), ...options },
           sets,
         ),
       ),

@@ -8,6 +8,8 @@ import { type PcsSubcommand, type PcsSyntax, throwPcsError } from "./command_lin
 export interface PcsParseContext {
   readonly config: ClusterConfig;
   readonly agents: PcsAgentsByName;
+  /** If `config` is only an excerpt: true for the ids of the objects that it omits. */
+  readonly isOmitted: (id: string) => boolean;
 }
 
 export type PcsCommandToCibChanges = (
@@ -45,11 +47,11 @@ export const allConstraintIdsOf = (config: ClusterConfig): readonly string[] =>
  * Generates a unique CIB id as pcs does. Removes invalid characters, and appends a number if the id
  * is already in use.
  */
-export function uniqueCibId(wanted: string, config: ClusterConfig): string {
+export function uniqueCibId(wanted: string, { config, isOmitted }: PcsParseContext): string {
   const used = new Set([...allResourceIdsOf(config), ...allConstraintIdsOf(config)]);
   const base = sanitizeCibId(wanted);
   let id = base;
-  for (let count = 1; used.has(id); count++) id = `${base}-${count}`;
+  for (let count = 1; used.has(id) || isOmitted(id); count++) id = `${base}-${count}`;
   return id;
 }
 

@@ -114,10 +114,8 @@ const notifies = (words: readonly string[]): boolean => words.includes("notify=t
 const isPromotableKeyword = (keyword: string | undefined): boolean =>
   keyword === "promotable" || keyword === "master";
 
-export const pcsResourceCreateToCibChanges: PcsCommandToCibChanges = (
-  command,
-  { config, agents },
-) => {
+export const pcsResourceCreateToCibChanges: PcsCommandToCibChanges = (command, context) => {
+  const { config, agents } = context;
   const { words: [id = "", , ...rest], options } = command;
   if (rest.includes("bundle")) {
     throwPcsError("hb does not support bundles; use ocf:heartbeat:podman");
@@ -162,7 +160,7 @@ export const pcsResourceCreateToCibChanges: PcsCommandToCibChanges = (
   const grouping = groupOfNewResource(id, options, isCloned ? undefined : parent);
   if (!isCloned) return [cibChangeToAdd(primitive), ...grouping];
   const words = [...parent.words, ...wordsOfPcsClause(clauses.slice(end), "meta"), ...disabled];
-  return [cibChangeToAdd(cloneElement(primitive, { ...parent, words }, config))];
+  return [cibChangeToAdd(cloneElement(primitive, { ...parent, words }, context))];
 };
 
 function agentAttributes(name: string): XmlElement["attributes"] {
@@ -212,13 +210,13 @@ export function cibChangeToAddGroupMembers(
 function cloneElement(
   child: XmlElement,
   { keyword, words }: PcsClause,
-  config: ClusterConfig,
+  context: PcsParseContext,
 ): XmlElement {
   const [first = "meta"] = words;
   const isNamed = first !== "meta" && !first.includes("=");
   const id = isNamed
     ? requireValidCibId(first)
-    : uniqueCibId(`${child.attributes["id"]}-${keyword === "master" ? keyword : "clone"}`, config);
+    : uniqueCibId(`${child.attributes["id"]}-${keyword === "master" ? keyword : "clone"}`, context);
   const meta = parseNameValueUpdates([
     ...isPromotableKeyword(keyword) ? ["promotable=true"] : [],
     ...words.slice(isNamed ? 1 : 0).filter((word) => word !== "meta"),
@@ -255,7 +253,7 @@ export const pcsResourceCloneToCibChanges: PcsCommandToCibChanges = (command, co
     !(name in timeouts || name in onFail)
   );
   return [
-    cibChangeToAdd(cloneElement(buildCibElement("resource_ref", { id }), clause, config)),
+    cibChangeToAdd(cloneElement(buildCibElement("resource_ref", { id }), clause, context)),
     ...missing.map((op): CibChange => ({ kind: "op-set", id, op: newOperation(op) })),
   ];
 };

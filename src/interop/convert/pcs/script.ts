@@ -15,10 +15,10 @@ import {
   validatePcsArguments,
 } from "./command_line.ts";
 import { agentOfPcsCommand } from "./resources.ts";
+import { applyPcsCommands } from "./sequence.ts";
 import { convertClusterSetup, guessNodeNamesFromPcsCommands } from "./setup.ts";
 import { containsPcsCommands, parseShellCommands, ShellScriptParseError } from "./shell.ts";
 import {
-  applyPcsCommand,
   findPcsListingSubcommand,
   PCS_EDIT_SUBCOMMANDS,
   type PcsEditSubcommand,
@@ -154,13 +154,15 @@ class ScriptRun {
    * The pending edits of each CIB file that the script changes with `pcs -f`. They take effect when
    * the script runs `pcs cluster cib-push` on that file.
    */
-  readonly #files = new Map<string, readonly PendingEdit[]>();
+  readonly #files = new Map<string, PendingEdit[]>();
   readonly #pending = new Set<PendingEdit>();
+  /** The edits that take effect, in order. */
+  readonly #pushed: PendingEdit[] = [];
   #usesCluster = false;
   watchdog: WatchdogTimeout | null = null;
 
   constructor(
-    private text: string,
+    private readonly text: string,
     private readonly account: StatementConversionTracker,
     private readonly agents: PcsAgentsByName,
   ) {}
@@ -198,21 +200,32 @@ class ScriptRun {
     const pending = { statement, command: { ...command, options: forced } };
     const file = options.get("-f");
     this.#pending.add(pending);
-    if (file === undefined) this.#apply([pending]);
-    else this.#files.set(file, [...this.#files.get(file) ?? [], pending]);
+    if (file === undefined) this.#push([pending]);
+    else if (this.#files.has(file)) this.#files.get(file)?.push(pending);
+    else this.#files.set(file, [pending]);
   }
 
   finish(): string {
     // Some scripts only edit a single CIB file with `pcs -f`, and never push it to the cluster.
     // Apply their edits as if the file had been pushed.
-    if (!this.#usesCluster && this.#files.size === 1) this.#apply([...this.#pending]);
+    if (!this.#usesCluster && this.#files.size === 1) this.#push([...this.#pending]);
     for (const { statement } of this.#pending) {
       this.account.left(
         statement,
         "the script never pushes this change; add pcs cluster cib-push FILE",
       );
     }
-    return this.text;
+    const commands = this.#pushed.map(({ command }) => command);
+    const { text, results } = applyPcsCommands(this.text, commands, this.agents);
+    for (const [at, { statement }] of this.#pushed.entries()) {
+      const result = results[at];
+      if (result?.ok === false) this.account.refused(statement, result.problem);
+      else {
+        result?.value.forEach((note) => this.account.changed(statement, note));
+        this.account.carried(statement);
+      }
+    }
+    return text;
   }
 
   #skip(statement: SourceStatement): void {
@@ -222,7 +235,7 @@ class ScriptRun {
   #otherProgram({ statement, program, words }: Step): void {
     const [from = "", to = ""] = words.slice(-2);
     const copied = ["cp", "mv"].includes(program) ? this.#files.get(from) : undefined;
-    if (copied !== undefined) this.#files.set(to, copied);
+    if (copied !== undefined) this.#files.set(to, [...copied]);
     if (copied !== undefined || ["set", "echo", "printf", "sleep", "rm"].includes(program)) {
       this.#skip(statement);
     } else {this.account.left(
@@ -246,8 +259,8 @@ class ScriptRun {
     if (verb === "cib") this.#files.set(file, []);
     else {
       const original = pairs.get("diff-against");
-      const unchanged = original === undefined ? [] : editsOf(original);
-      this.#apply(editsOf(file).filter((edit) => !unchanged.includes(edit)));
+      const unchanged = new Set(original === undefined ? [] : editsOf(original));
+      this.#push(editsOf(file).filter((edit) => !unchanged.has(edit)));
     }
     this.account.carried(statement);
   }
@@ -260,16 +273,11 @@ class ScriptRun {
     return words.filter((one) => one !== word);
   }
 
-  #apply(edits: readonly PendingEdit[]): void {
+  #push(edits: readonly PendingEdit[]): void {
     this.#usesCluster = true;
     for (const { statement, command } of edits.filter((edit) => this.#pending.delete(edit))) {
       const words = this.#withoutWatchdog({ statement, command });
-      const edited = applyPcsCommand({ ...command, words }, this.agents, this.text, "script");
-      if (edited.ok) {
-        this.text = edited.value.text;
-        edited.value.notes.forEach((note) => this.account.changed(statement, note));
-        this.account.carried(statement);
-      } else this.account.refused(statement, edited.problem);
+      this.#pushed.push({ statement, command: { ...command, words } });
     }
   }
 }

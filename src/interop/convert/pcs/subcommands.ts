@@ -22,7 +22,7 @@ import {
   readResourceClearCommand,
   resourceSetConstraintReader,
 } from "./constraints.ts";
-import type { PcsCommandToCibChanges } from "./context.ts";
+import type { PcsCommandToCibChanges, PcsParseContext } from "./context.ts";
 import {
   readFencingLevelAddCommand,
   readFencingLevelClearCommand,
@@ -192,10 +192,12 @@ export const applyPcsCommand = (
   agents: PcsAgentsByName,
   text: string,
   target: ChangeTarget = "batch",
+  isOmitted: PcsParseContext["isOmitted"] = () => false,
 ): Result<Applied, string> =>
   catchPcsError(() => {
     const { config } = parseIncompleteClusterConfig(text);
-    const applied = applyCibChanges(text, command.entry.read(command, { config, agents }), target);
+    const changes = command.entry.read(command, { config, agents, isOmitted });
+    const applied = applyCibChanges(text, changes, target);
     if (!applied.ok) throwPcsError(applied.problem);
     return {
       ...applied.value,
