@@ -7,7 +7,7 @@ import {
   convertibleFileNames,
   type StatementConversionDiagnostic,
 } from "../../interop/convert/mod.ts";
-import { ok, refuse, type Result } from "../../base/mod.ts";
+import { ok, quoteShellArgument, refuse, type Result } from "../../base/mod.ts";
 import type { Command } from "../command.ts";
 import { ExitCode } from "../exit_code.ts";
 import { resolvePcsAgents } from "../pcs_agents.ts";
@@ -92,13 +92,14 @@ async function write(
     ...attachments.map(({ path, text, mode }) => ({ name: baseName(path), text, mode })),
   ], replace);
   if (problem === null) {
+    const quoted = quoteShellArgument(directory);
     io.print([
       `Wrote ${directory}/cluster.toml and ${directory}/keys. Next steps:`,
-      `  hb check ${directory}/cluster.toml`,
+      `  hb check ${quoted}/cluster.toml --keys ${quoted}/keys`,
       ...attachments.map(({ path }) =>
         `  copy ${directory}/${baseName(path)} to ${path} on each node`
       ),
-      `  hb setup --config ${directory}/cluster.toml HOST... --no-start`,
+      `  hb setup --config ${quoted}/cluster.toml HOST... --no-start`,
     ]);
     return null;
   }

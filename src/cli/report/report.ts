@@ -32,7 +32,7 @@ const README = [
   "",
   "  why.txt           timeline of the last failure or move; use hb why for earlier incidents",
   "  NODE/status.txt   cluster status reported by that node; read this first",
-  "  NODE/status.json  full status; input for hb simulate FILE --state",
+  "  NODE/status.json  full status; input for hb simulate FILE --state STATE",
   "  NODE/events.json  recent events from that node's daemon",
   "  NODE/history.jsonl  event history of recent weeks; input for hb why|history --state DIR",
   "  config/           parsed cluster.toml, active configuration and hb check output",

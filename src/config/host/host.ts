@@ -1,5 +1,9 @@
 /** Checks a configuration against the local host. */
-import { formatSpellingSuggestion, haveSameNetworkPrefix } from "../../base/mod.ts";
+import {
+  formatSpellingSuggestion,
+  haveSameNetworkPrefix,
+  quoteShellArgument,
+} from "../../base/mod.ts";
 import {
   isAttachedToLink,
   isVirtualIp,
@@ -151,7 +155,7 @@ function explainKeysFile(path: string, keys: KeysFileFacts): string | null {
   const thing = `Cannot use keys = "${path}"`;
   if (!keys.exists) {
     return `${thing}: there is no such file; create it once with (umask 077; hb keygen > ` +
-      `${path}), and copy it to every node`;
+      `${quoteShellArgument(path)}), and copy it to every node`;
   }
   const why = explainExposedSecretFile(path, keys.mode, keys.owner) ?? keys.problem;
   return why === null ? null : `${thing}: ${why}`;

@@ -44,6 +44,14 @@ Deno.test("hb convert -o writes cluster.toml and a private keys file, and overwr
   assertEquals((await run("/etc/ha.d --force -o /new", there)).io.written.size, 2);
 });
 
+Deno.test("the commands that hb convert -o prints use the new keys, and quote the directory", async () => {
+  const { io } = await run("/etc/ha.d -o /a&b", FILES);
+  assertEquals(io.printed.join("\n").split("\n").slice(1), [
+    "  hb check '/a&b'/cluster.toml --keys '/a&b'/keys",
+    "  hb setup --config '/a&b'/cluster.toml HOST... --no-start",
+  ]);
+});
+
 Deno.test("hb convert prints the risk of a takeover without fencing, and still exits with 0", async () => {
   const { io, status } = await run("/etc/ha.d -o /new", {
     ...FILES,

@@ -37,8 +37,8 @@ const EQUIVALENTS: Readonly<Record<string, string>> = {
   show: "crm configure show as a separate command",
   save: "crm configure show > FILE",
   erase: "hb apply FILE",
-  ptest: "hb simulate",
-  simulate: "hb simulate",
+  ptest: "hb simulate running",
+  simulate: "hb simulate running",
 };
 
 type Parsed = Result<readonly CibChange[], string>;

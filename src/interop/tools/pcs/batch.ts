@@ -25,7 +25,7 @@ import {
   type PcsCommandLine,
   throwPcsError,
 } from "../../convert/mod.ts";
-import { escapeUnprintable, ok, refuse } from "../../../base/mod.ts";
+import { escapeUnprintable, ok, quoteShellArgument, refuse } from "../../../base/mod.ts";
 import {
   restoreComments,
   restoreSecrets,
@@ -75,11 +75,12 @@ export async function readPcsBatchFile(
   call: ImitatedToolInvocation,
 ): Promise<PcsBatchFile> {
   const content = await requirePcsToolDependencies(call).readFile(file);
-  const remedy = `create it with: pcs cluster cib ${file}`;
+  const quoted = quoteShellArgument(file);
+  const remedy = `create it with: pcs cluster cib ${quoted}`;
   if (!content.ok) throwPcsError(`cannot read ${file}: ${content.problem}; ${remedy}`);
   const batch = parsePcsBatchFile(content.value) ?? throwPcsError(
     /^\s*</.test(content.value)
-      ? `${file}:1:1: this CIB is not from hb's pcs cluster cib; run hb convert ${file}, then hb apply`
+      ? `${file}:1:1: this CIB is not from hb's pcs cluster cib; run hb convert ${quoted} -o DIR, then hb apply DIR/cluster.toml`
       : `${file}:1:1: this is not a batch file; use hb apply, or ${remedy}`,
   );
   if (!batch.ok) throwPcsError(`${file}: ${batch.problem}`);
