@@ -23,6 +23,7 @@ import {
   StatementConversionTracker,
 } from "./statement.ts";
 import type { ConfigConversionContext, ConverterHostFacts, ConverterInputFile } from "./task.ts";
+import { explainUnreadable } from "./unreadable.ts";
 
 export interface ConfigConversionResult {
   /** The text of cluster.toml. Empty if no input file was recognized. */
@@ -59,7 +60,8 @@ export function convertConfigFiles(
   host: ConverterHostFacts | null,
   agents: PcsAgentsByName = new Map(),
 ): ConfigConversionResult {
-  const files = given.filter(({ text }) => !text.includes("\0"));
+  const faults = given.map(explainUnreadable);
+  const files = given.filter((_, at) => faults[at] === null);
   const account = new StatementConversionTracker();
   const draft = new ConvertedConfigBuilder(account);
   const scripts = files.filter(isPcsScript);
@@ -88,7 +90,7 @@ export function convertConfigFiles(
     account.left(statement, "hb convert does not recognize this setting");
   }
   const unreadProblems = [
-    ...given.filter((file) => !files.includes(file)).map(explainNul),
+    ...faults.filter((fault) => fault !== null),
     ...unread(files, account),
   ];
   if (account.statements.length === 0 && unreadProblems.length > 0) {
@@ -132,13 +134,6 @@ function inOrder(
     place(one) - place(other) || one.statement.line - other.statement.line ||
     one.statement.column - other.statement.column
   );
-}
-
-/** Such a file is in UTF-16, or binary. */
-function explainNul({ name, text }: ConverterInputFile): string {
-  const lines = text.slice(0, text.indexOf("\0") + 1).split("\n");
-  return `Cannot convert ${name}:${lines.length}:${lines.at(-1)?.length}: it is not UTF-8 text, ` +
-    "because it contains a NUL character";
 }
 
 /** Returns an error message for each non-empty file that no converter recognized. */

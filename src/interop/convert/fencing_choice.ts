@@ -34,6 +34,8 @@ export function keepFencingChoice(
   account: StatementConversionTracker,
 ): { readonly lines: readonly string[]; readonly notes: readonly string[] } {
   const file = new ClusterTomlEditBuffer(lines.join("\n"));
+  // The caller's validation reports a text that exceeds a size limit.
+  if (!file.isReadable) return { lines, notes: [] };
   if (source.kind === "pacemaker") {
     if (source.watchdog !== null) convertWatchdogFencing(file, source.watchdog, account);
     if (takesOverByQuorumPolicy(file)) requireQuorum(file);

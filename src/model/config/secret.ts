@@ -48,7 +48,7 @@ export function findSecretsInParams(
  * Matches `name=value` or `--name value`. A match must begin at the start of a word, because trying
  * every position in a long word would be very slow.
  */
-const OPTION = /(?<![\w-])(?:([\w-]+)=|([\w-]*--[\w-]+)\s+)("[^"]*"|'[^']*'|[^\s,;&]+)/g;
+const OPTION = /(?<![\w-])(?:([\w-]+)=|(?=[\w-]*?--[\w-])([\w-]+)\s+)("[^"]*"|'[^']*'|[^\s,;&]+)/g;
 
 /**
  * Finds secrets embedded in a value: `//user:SECRET@host`, mount options such as `password=SECRET`,

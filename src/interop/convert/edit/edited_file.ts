@@ -60,6 +60,12 @@ export class ClusterTomlEditBuffer {
     return this.#text;
   }
 
+  get isReadable(): boolean {
+    const root = this.#root ?? readTomlValue(this.#text, []);
+    if (isTomlTable(root)) this.#root = root;
+    return this.#root !== undefined;
+  }
+
   get root(): TomlTable {
     return this.#root ??= parseTomlRootTable(this.#text);
   }

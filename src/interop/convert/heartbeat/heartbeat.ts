@@ -111,7 +111,9 @@ function resourceSourceOf(
     account.needless(statement, "hb has a built-in resource manager");
     return "haresources";
   }
-  const hasCib = files.some(({ text }) => /^\s*(<cib\b|<configuration\b|primitive\s)/m.test(text));
+  const hasCib = files.some(({ text }) =>
+    /^[^\S\r\n]*(<cib\b|<configuration\b|primitive\s)/m.test(text)
+  );
   if (hasCib) {
     account.needless(
       statement,

@@ -3,7 +3,7 @@
  */
 import type { SourceStatement, StatementConversionTracker } from "../statement.ts";
 import type { ConverterInputFile } from "../task.ts";
-import { type KeepalivedConfLine, preprocessKeepalivedConf } from "./source_lines.ts";
+import { type KeepalivedConfLine, MAX_LINES, preprocessKeepalivedConf } from "./source_lines.ts";
 
 export interface KeepalivedDirective {
   readonly keyword: string;
@@ -77,7 +77,13 @@ export class KeepalivedParser {
   constructor(readonly file: ConverterInputFile, readonly account: StatementConversionTracker) {}
 
   read(host: string | null): readonly KeepalivedDirective[] {
-    const { lines, elsewhere } = preprocessKeepalivedConf(this.file.text, host);
+    const { lines, elsewhere, excess } = preprocessKeepalivedConf(this.file.text, host);
+    if (excess !== null) {
+      this.account.refused(
+        this.#statement(excess, 0, "the rest of the file"),
+        `hb convert reads only ${MAX_LINES} lines that are not blank or comments`,
+      );
+    }
     for (const { line } of lines) this.#read.add(line);
     for (const each of elsewhere) this.#elsewhere.set(each.line, each);
     const words = lines.flatMap(wordsOf);

@@ -75,7 +75,7 @@ export function readKeepalivedHosts(
  * /etc/keepalived.
  */
 function isFileOf({ name, text }: ConverterInputFile, { interfaces }: HostFacts): boolean {
-  const source = /^\s*(?:unicast|mcast)_src_ip\s+([\w.:]+)/m.exec(text)?.[1];
+  const source = /^[^\S\r\n]*(?:unicast|mcast)_src_ip\s+([\w.:]+)/m.exec(text)?.[1];
   const held = interfaces.flatMap(({ addresses }) => addresses.map((each) => each.split("/")[0]));
   return source === undefined ? name.startsWith("/etc/keepalived/") : held.includes(source);
 }

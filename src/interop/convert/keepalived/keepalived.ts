@@ -76,9 +76,10 @@ export function convertKeepalived(
 
 const isKeepalived = ({ name, text }: ConverterInputFile): boolean =>
   /keepalived[^/]*$/i.test(name) ||
-  /^\s*(@\S+\s+)?(global_defs|vrrp_instance|vrrp_script|vrrp_sync_group|virtual_server)\b/m.test(
-    text,
-  );
+  /^[^\S\r\n]*(@\S+\s+)?(global_defs|vrrp_instance|vrrp_script|vrrp_sync_group|virtual_server)\b/m
+    .test(
+      text,
+    );
 
 const NAMED = ["vrrp_instance", "vrrp_sync_group"];
 

@@ -18,13 +18,15 @@ export interface PreprocessedKeepalivedConf {
   readonly lines: readonly KeepalivedConfLine[];
   /** The lines that an `@host` condition excludes for this host. */
   readonly elsewhere: readonly KeepalivedConfLine[];
+  /** The first line above `MAX_LINES`. It and all later lines are omitted. */
+  readonly excess: KeepalivedConfLine | null;
 }
 
 /**
  * Limits that stop the endless expansion of recursive `$NAME=…` definitions in keepalived.conf. No
  * real file comes close to them.
  */
-const MAX_LINES = 50_000;
+export const MAX_LINES = 50_000;
 const MAX_DEPTH = 10;
 const MAX_LINE_LENGTH = 10_000;
 
@@ -64,6 +66,7 @@ export function hostNamesInConditions(text: string): readonly string[] {
 class SourceReader implements PreprocessedKeepalivedConf {
   readonly lines: KeepalivedConfLine[] = [];
   readonly elsewhere: KeepalivedConfLine[] = [];
+  excess: KeepalivedConfLine | null = null;
   readonly #host: string | null;
   readonly #definitions = new Map<string, string>([["_HASH", "#"], ["_BANG", "!"]]);
 
@@ -104,7 +107,9 @@ class SourceReader implements PreprocessedKeepalivedConf {
   }
 
   #add(line: KeepalivedConfLine): void {
-    if (line.text.trim() !== "" && this.lines.length < MAX_LINES) this.lines.push(line);
+    if (line.text.trim() === "") return;
+    if (this.lines.length < MAX_LINES) this.lines.push(line);
+    else this.excess ??= line;
   }
 
   /** Expands `$NAME` and `${NAME}`. Undefined names stay unchanged. */

@@ -46,6 +46,8 @@ export function parseCrmShellCommandsToCib(
 
 /** The maximum length of a line of crm input that is quoted in a comment or message. */
 const MAX_QUOTE_LENGTH = 120;
+/** Of a longer text, only the first word is quoted, because redacting it for each word is slow. */
+const MAX_REDACTED_LENGTH = 4096;
 
 /**
  * Returns a function that gives the crm source text of a CIB element. The text is `name=value` for
@@ -59,7 +61,9 @@ export function createCrmSourceExcerpter(
     const { name: key = "", value } = attributes;
     if (name === "nvpair" && value !== undefined) return `${key}=${redactParamValue(key, value)}`;
     const line = lines[(at?.line ?? 1) - 1] ?? "";
-    const rest = redactParamValue("", line.slice((at?.column ?? 1) - 1).replace(/\s*\\$/, ""));
+    const source = line.slice((at?.column ?? 1) - 1);
+    if (source.length > MAX_REDACTED_LENGTH) return `${/^[\w.-]*/.exec(source)?.[0]}…`;
+    const rest = redactParamValue("", source.replace(/\s*\\$/, ""));
     return rest.length > MAX_QUOTE_LENGTH ? `${rest.slice(0, MAX_QUOTE_LENGTH)}…` : rest;
   };
 }

@@ -139,7 +139,7 @@ const LEFT = {
 const OTHERS = /(^|\/)(ha\.cf|haresources|authkeys|keepalived\.conf)$/;
 
 /** True if the file's first element is `<cib>` or `<configuration>`. */
-function isCib({ text }: ConverterInputFile): boolean {
+export function isCib({ text }: ConverterInputFile): boolean {
   const start = text.slice(0, MAX_HEAD).replaceAll(/<!--.*?-->/gs, "");
   return /^\s*(?:<\?xml[^>]*>\s*)?<(?:cib|configuration)[\s>]/.test(start);
 }

@@ -9,7 +9,7 @@ export interface PcsParseContext {
   readonly config: ClusterConfig;
   readonly agents: PcsAgentsByName;
   /** If `config` is only an excerpt: true for the ids of the objects that it omits. */
-  readonly isOmitted: (id: string) => boolean;
+  readonly isOmitted?: (id: string) => boolean;
 }
 
 export type PcsCommandToCibChanges = (
@@ -51,7 +51,7 @@ export function uniqueCibId(wanted: string, { config, isOmitted }: PcsParseConte
   const used = new Set([...allResourceIdsOf(config), ...allConstraintIdsOf(config)]);
   const base = sanitizeCibId(wanted);
   let id = base;
-  for (let count = 1; used.has(id) || isOmitted(id); count++) id = `${base}-${count}`;
+  for (let count = 1; used.has(id) || isOmitted?.(id); count++) id = `${base}-${count}`;
   return id;
 }
 

@@ -192,7 +192,7 @@ export const applyPcsCommand = (
   agents: PcsAgentsByName,
   text: string,
   target: ChangeTarget = "batch",
-  isOmitted: PcsParseContext["isOmitted"] = () => false,
+  isOmitted?: PcsParseContext["isOmitted"],
 ): Result<Applied, string> =>
   catchPcsError(() => {
     const { config } = parseIncompleteClusterConfig(text);
@@ -232,7 +232,7 @@ const ALTERNATIVES: Readonly<Record<string, string>> = {
   "resource op defaults set": "pcs resource op defaults update",
   "resource relations": "hb explain RESOURCE",
   "resource relocate": "hb move",
-  "resource safe-disable": "hb simulate, then hb stop",
+  "resource safe-disable": "hb simulate running, then hb stop",
   "status pcsd|qdevice|booth|query": "hb status",
   "stonith confirm": "hb fence confirm NODE after you have verified that the node is powered off",
   "stonith enable|disable|sbd": "hb config edit",

@@ -153,3 +153,23 @@ Deno.test("a colocation may omit the word with, as on RHEL 7, unless it names a 
     assertMatch(remarksOf(`${add} ${words}`), /4:1 refused: usage/, words);
   }
 });
+
+Deno.test("a pcs command that conflicts with an unrelated resource is rejected at its own line", () => {
+  const lines = [..."abcdefg"].map((id) => `pcs resource create ${id} App`);
+  const order = (ids: string): string => `pcs constraint order ${ids[0]} then ${ids[1]}`;
+  const script = [SETUP, ...lines, ...["ab", "bc", "cd", "da", "ef", "fg"].map(order)].join("\n");
+  const { config, remarks } = converted(script);
+  const refused = remarks.filter(({ outcome }) => outcome === "refused");
+  assertEquals(refused.map(({ statement }) => statement.line), [12]);
+  assertEquals(parseConfig(config, "").config?.orders.map(({ first }) => first).join(""), "abcef");
+});
+
+Deno.test("a generated constraint id differs from that of unrelated resources", () => {
+  const { orderSets } = configOf([
+    SETUP,
+    ...["a1x", "a2x", "a3x", "a4x"].map((id) => `pcs resource create ${id} App`),
+    "pcs constraint order set a1x a2x",
+    "pcs constraint order set a3x a4x",
+  ].join("\n"));
+  assertEquals(orderSets.map(({ id }) => String(id)), ["order_set_axax", "order_set_axax-1"]);
+});
