@@ -1,6 +1,7 @@
 /**
  * The health checks that a configuration change adds, or changes so that they could begin to fail.
  */
+import { getOrInsertComputed } from "../../base/mod.ts";
 import {
   type ClusterConfig,
   type HealthCheck,
@@ -58,8 +59,14 @@ export function staleCheckWarnings(before: ClusterConfig, after: ClusterConfig):
   });
 }
 
+const ADDRESSES = new WeakMap<ClusterConfig["resources"], ReadonlySet<string>>();
+
 export const configuredVipAddresses = ({ resources }: ClusterConfig): ReadonlySet<string> =>
-  new Set(resources.flatMap(ipAddressesAddedByResource).map(({ address }) => address));
+  getOrInsertComputed(
+    ADDRESSES,
+    resources,
+    () => new Set(resources.flatMap(ipAddressesAddedByResource).map(({ address }) => address)),
+  );
 
 /**
  * Returns true if the new health check is sure to pass whenever the old one does. The new check may

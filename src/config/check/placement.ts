@@ -150,7 +150,7 @@ function checkTogether(
 ): void {
   const components = colocated.components();
   const componentOf = (unit: string): readonly string[] => components.get(unit) ?? [unit];
-  const pairsByComponent = Map.groupBy(pairs, ({ one }) => componentOf(one.unit).join());
+  const pairsByComponent = Map.groupBy(pairs, ({ one }) => componentOf(one.unit)[0]);
   for (const [, its] of pairsByComponent) {
     const last = its.at(-1);
     if (last === undefined) continue;
