@@ -56,6 +56,12 @@ export async function readAndParseConfigFile(
     : ok(config);
 }
 
+/** A text of cluster.toml that the caller has already parsed. */
+export interface ParsedConfigText {
+  readonly text: string;
+  readonly config: ClusterConfig | null;
+}
+
 /**
  * Fetches and parses the daemon's active configuration. The value is null if this version of hb
  * cannot parse it.
@@ -63,9 +69,13 @@ export async function readAndParseConfigFile(
 export async function fetchActiveConfig(
   given: ParsedArgs,
   io: CliIo,
+  known?: ParsedConfigText,
 ): Promise<Result<ClusterConfig | null, CommandFailure>> {
   const text = await fetchConfigText(given, io);
-  return text.ok ? ok(parseConfig(text.value, "active configuration").config) : text;
+  if (!text.ok) return text;
+  return ok(
+    (text.value === known?.text ? known : parseConfig(text.value, "active configuration")).config,
+  );
 }
 
 /** Builds the failure result, with exit status 78, for a missing or invalid configuration file. */

@@ -27,7 +27,11 @@ import {
 import type { StatusDocument } from "../../views/status/mod.ts";
 import { clusterStateFromStatus } from "../inspect/cluster_source.ts";
 import type { ParsedArgs } from "../command.ts";
-import { fetchActiveConfig, readAndParseConfigFile } from "../config_file.ts";
+import {
+  fetchActiveConfig,
+  type ParsedConfigText,
+  readAndParseConfigFile,
+} from "../config_file.ts";
 import { type CommandFailure, fetchDaemonStatus, printCommandFailure } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
 import type { CliIo } from "../io.ts";
@@ -55,8 +59,9 @@ export async function checkConfigChangeSafety(
   given: ParsedArgs,
   io: CliIo,
   withoutQuorum = false,
+  known?: ParsedConfigText,
 ): Promise<ExitCode> {
-  const other = await readBaseline(against, given, io);
+  const other = await readBaseline(against, given, io, known);
   if (!other.ok) return printCommandFailure(other.problem, io);
   const { name, config: before, document } = other.value;
   const difference = diffConfigs(before, config);
@@ -105,12 +110,13 @@ async function readBaseline(
   against: string,
   given: ParsedArgs,
   io: CliIo,
+  known: ParsedConfigText | undefined,
 ): Promise<Result<Baseline, CommandFailure<TextLines>>> {
   if (against !== AGAINST_ACTIVE_CONFIG_OPTION_VALUE) {
     const config = await readAndParseConfigFile(against, io);
     return config.ok ? ok({ name: against, config: config.value, document: null }) : config;
   }
-  const active = await fetchActiveConfig(given, io);
+  const active = await fetchActiveConfig(given, io, known);
   if (!active.ok) return active;
   const document = await fetchDaemonStatus(given, io);
   if (!document.ok) return document;

@@ -110,12 +110,7 @@ function locateItem(
   path: TomlPath,
   words: readonly string[],
 ): Result<Target, string> {
-  const generated = path.join() === "link"
-    ? parseConfig(text, "").config?.links
-    : listConfigObjects(text).filter(({ kind }) => kind === path.join());
-  const names = readTomlTables(text, path).map(({ name }, index) =>
-    String(name ?? generated?.[index]?.name ?? index + 1)
-  );
+  const names = itemNames(text, path);
   for (let length = Math.max(1, words.length - 1); length > 0; length--) {
     const index = names.indexOf(words.slice(0, length).join("."));
     if (index >= 0) return locate(text, schema, [...path, index], words.slice(length));
@@ -130,6 +125,16 @@ function locateItem(
   }
   const target = locate(text, schema, [...path, names.length], rest);
   return target.ok ? ok({ ...target.value, prepare: insertTomlItem(path, { name }) }) : target;
+}
+
+/** An unnamed table has the name that hb generates for it, or else its number. */
+function itemNames(text: string, path: TomlPath): readonly string[] {
+  const tables = readTomlTables(text, path);
+  if (tables.every(({ name }) => name !== undefined)) return tables.map(({ name }) => String(name));
+  const generated = path.join() === "link"
+    ? parseConfig(text, "").config?.links
+    : listConfigObjects(text).filter(({ kind }) => kind === path.join());
+  return tables.map(({ name }, index) => String(name ?? generated?.[index]?.name ?? index + 1));
 }
 
 /**
