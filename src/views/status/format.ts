@@ -1,20 +1,29 @@
 /** Human-readable formatting of times, lists and votes. */
+import { getOrInsertComputed } from "../../base/mod.ts";
 import { formatMillis, type Millis, type WallTime } from "../../model/mod.ts";
 import type { ClusterStatusSnapshot } from "../../engine/node/mod.ts";
 
+/** By time zone. Building a format costs far more than using it. */
+const WALL_TIME_FORMATS = new Map<string | undefined, Intl.DateTimeFormat>();
+
 /** Formats a time as crm_mon does: `Sun Nov 22 08:52:13 2026`. The default zone is the host's. */
 export function formatWallTime(wall: WallTime, zone?: string): string {
-  const parts = new Intl.DateTimeFormat("en-US", {
-    weekday: "short",
-    month: "short",
-    day: "2-digit",
-    hour: "2-digit",
-    minute: "2-digit",
-    second: "2-digit",
-    year: "numeric",
-    hourCycle: "h23",
-    ...(zone === undefined ? {} : { timeZone: zone }),
-  }).formatToParts(wall);
+  const parts = getOrInsertComputed(
+    WALL_TIME_FORMATS,
+    zone,
+    () =>
+      new Intl.DateTimeFormat("en-US", {
+        weekday: "short",
+        month: "short",
+        day: "2-digit",
+        hour: "2-digit",
+        minute: "2-digit",
+        second: "2-digit",
+        year: "numeric",
+        hourCycle: "h23",
+        ...(zone === undefined ? {} : { timeZone: zone }),
+      }),
+  ).formatToParts(wall);
   const part = (type: string): string => parts.find((found) => found.type === type)?.value ?? "";
   return `${part("weekday")} ${part("month")} ${part("day")} ` +
     `${part("hour")}:${part("minute")}:${part("second")} ${part("year")}`;

@@ -47,6 +47,7 @@ export function sharedPageErrorOf(
   { id, on, acceptedStatuses }: ResourceView,
   snapshot: ClusterStatusSnapshot,
 ): SharedPageError | null {
+  if (acceptedStatuses === undefined) return null;
   const online = upNodeNames(snapshot);
   const reports = on.filter(({ node }) => online.has(node));
   const checks = reports.flatMap(({ check }) => check ?? []);
