@@ -9,6 +9,7 @@ import {
   type LocalEventHistory,
   mergeRecentHistoryLines,
   type NodeTimelineCoverage,
+  parseEventHistoryLines,
   type PeerEventHistory,
 } from "../../views/status/mod.ts";
 import type { CommandOption, ParsedArgs } from "../command.ts";
@@ -16,7 +17,7 @@ import { CONTROL_SOCKET_OPTION, fetchDaemonJson } from "../daemon_client.ts";
 import {
   formatEventTime,
   nodeThatRecordedEvents,
-  readStoredEvents,
+  readStoredLines,
   STATE_DIR_OPTION,
 } from "./event_file.ts";
 import type { CliIo } from "../io.ts";
@@ -50,7 +51,7 @@ export async function readClusterEventTimeline(
     given,
     io,
   );
-  const stored = await readStoredEvents(
+  const stored = await readStoredLines(
     given,
     io,
     own?.ok ? own.value.stateDirectory : undefined,
@@ -58,19 +59,17 @@ export async function readClusterEventTimeline(
   if (!own?.ok) {
     if (own !== null) io.printError(own.problem.text);
     if (!stored.ok) return stored;
-    const self = nodeThatRecordedEvents(stored.value, io);
+    const events = parseEventHistoryLines(stored.value);
+    const self = nodeThatRecordedEvents(events, io);
     if (own !== null) io.printError(`Using only the events in the history file of ${self}`);
     const sources = [{ node: self, completeSince: -Infinity, clockOffset: 0 }];
-    return ok({ self, events: stored.value, sources, missing: [] });
+    return ok({ self, events, sources, missing: [] });
   }
   const { node: self, peers, lines } = own.value;
   // Use the history files if they are readable, which requires root. They contain older events than
   // the daemon returns.
   const history = stored.ok
-    ? {
-      lines: mergeRecentHistoryLines(stored.value.map(({ line }) => line), lines),
-      truncated: false,
-    }
+    ? { lines: mergeRecentHistoryLines(stored.value, lines), truncated: false }
     : own.value;
   return ok(
     await buildClusterEventTimeline(

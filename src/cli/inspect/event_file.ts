@@ -22,14 +22,14 @@ export const STATE_DIR_OPTION: CommandOption = {
 };
 
 /**
- * Returns the stored events, oldest first, or a complete error message.
+ * Returns the lines of the history files, oldest first, or a complete error message.
  * @param daemonState the state directory of the running daemon, if it is known.
  */
-export async function readStoredEvents(
+export async function readStoredLines(
   { values }: ParsedArgs,
   io: CliIo,
   daemonState?: string,
-): Promise<Result<readonly ParsedHistoryFileEvent[], string>> {
+): Promise<Result<readonly string[], string>> {
   // $STATE_DIRECTORY may list several directories, separated by colons. Use the first one, as the
   // daemon does.
   const [ofUnit] = io.environment("STATE_DIRECTORY")?.split(":") ?? [];
@@ -41,8 +41,15 @@ export async function readStoredEvents(
     return { ok: false, problem: `Cannot read ${path}: ${last.problem}${hint}` };
   }
   const before = await io.readFile(`${path}.old`, MAX_FILE_MIB);
-  const lines = [...before.ok ? before.value.split("\n") : [], ...last.value.split("\n")];
-  return ok(parseEventHistoryLines(lines));
+  return ok([...before.ok ? before.value.split("\n") : [], ...last.value.split("\n")]);
+}
+
+export async function readStoredEvents(
+  given: ParsedArgs,
+  io: CliIo,
+): Promise<Result<readonly ParsedHistoryFileEvent[], string>> {
+  const lines = await readStoredLines(given, io);
+  return lines.ok ? ok(parseEventHistoryLines(lines.value)) : lines;
 }
 
 /** Returns the node that recorded the events. Its name can differ from the host name. */

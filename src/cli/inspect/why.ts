@@ -48,15 +48,15 @@ export const whyCommand: Command = {
     }
     const { self, sources, events } = timeline.value;
     const nodes = sources.map(({ node }) => node).sort();
-    const narratives = narrateWithFailbacks(events, self);
     const [typed] = given.operands;
+    const narratives = typed === undefined ? [] : narrateWithFailbacks(events, self);
     const narrative = typed === undefined
       ? narrateLatestIncident(events, self)
       : choose(narratives, typed, io.wallClock() * 1000);
     const outage = given.flags.has("json") ? null : startWithoutQuorum(timeline.value);
     if (outage !== null) io.print(outage);
     if (narrative === undefined) {
-      const isGroup = typed !== undefined && narratives.length > 0;
+      const isGroup = narratives.length > 0;
       io.printError(
         `No failure or move${isGroup ? ` of ${typed}` : ""} is recorded on ${joinWithAnd(nodes)}`,
       );

@@ -127,16 +127,19 @@ export const narrateWithFailbacks: typeof narrateIncidents = (events, self) =>
   withFailbacks(findIncidents(events, self)).map(({ narrative }) => narrative);
 
 /** Returns the last failure or move. If there is none, returns the last join or standby of a node. */
-export const narrateLatestIncident: typeof narrateLatestChange = (events, self) =>
-  narrateLatestChange(events, self) ?? narrateWithFailbacks(events, self).at(-1);
+export const narrateLatestIncident: typeof narrateLatestChange = (events, self) => {
+  const incidents = withFailbacks(findIncidents(events, self));
+  return (incidents.findLast(isChange) ?? incidents.at(-1))?.narrative;
+};
 
 /** Returns the last failure or move. */
 export const narrateLatestChange = (
   events: readonly EventWithRecordingNode[],
   self: NodeName,
 ): IncidentNarrative | undefined =>
-  withFailbacks(findIncidents(events, self)).findLast(({ entries }) => !movesNothing(entries))
-    ?.narrative;
+  withFailbacks(findIncidents(events, self)).findLast(isChange)?.narrative;
+
+const isChange = ({ entries }: Incident): boolean => !movesNothing(entries);
 
 /** The text of a `setting` event is its only description. */
 const STANDBY_SETTING = /^\S+ is (in standby|online)$/;
