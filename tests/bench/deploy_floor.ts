@@ -59,7 +59,7 @@ async function measure(hosts: readonly BootedHost[], command: string): Promise<s
     `(${tests} tests, ${reloads} reloads)`;
 }
 
-function processorTimeOf(hosts: readonly BootedHost[]): number {
+export function processorTimeOf(hosts: readonly BootedHost[]): number {
   const tree = existsSync("/sys/fs/cgroup/unified") ? "/sys/fs/cgroup/unified" : "/sys/fs/cgroup";
   return hosts.reduce((sum, host) => {
     const groups = Deno.readTextFileSync(`/proc/${host.processes()[0]}/cgroup`);

@@ -74,11 +74,25 @@ export async function measureLargeDeploy(
   }
 }
 
+export const SETUP_COMMAND =
+  `/opt/hb setup n1 n2 --vip ${SERVICE_ADDRESS} --service nginx --stateless --yes`;
+
 /** The sites follow the set-up, which a baseline may refuse for so many files. */
 export async function setUp(
   hosts: readonly BootedHost[],
   executable: string,
-  { sites, versions }: Shape,
+  shape: Shape,
+): Promise<void> {
+  const [n1] = hosts as [BootedHost];
+  await prepareHosts(hosts, executable);
+  await n1.shell(SETUP_COMMAND);
+  await writeSites(hosts, shape);
+  await n1.shell(`hb set resource.nginx.compare '["/etc/nginx", "/etc/letsencrypt"]'`);
+}
+
+export async function prepareHosts(
+  hosts: readonly BootedHost[],
+  executable: string,
 ): Promise<void> {
   const [n1] = hosts as [BootedHost];
   await enableSsh(hosts);
@@ -89,12 +103,16 @@ export async function setUp(
     await host.shell("systemctl mask --now firewalld && systemctl restart nginx");
   }
   await n1.copy(executable, "/opt/hb", 0o755);
-  await n1.shell(`/opt/hb setup n1 n2 --vip ${SERVICE_ADDRESS} --service nginx --stateless --yes`);
+}
+
+export async function writeSites(
+  hosts: readonly BootedHost[],
+  { sites, versions }: Shape,
+): Promise<void> {
   await Promise.all(hosts.map(async (host) => {
     await host.write("/opt/sites.py", WRITE_SITES);
     await host.shell(`python3 /opt/sites.py ${sites} ${versions} && sync -f /etc`);
   }));
-  await n1.shell(`hb set resource.nginx.compare '["/etc/nginx", "/etc/letsencrypt"]'`);
 }
 
 async function measure(host: BootedHost, step: string): Promise<string> {

@@ -3,6 +3,8 @@
  * - `side-by-side [ROUNDS]` compares a move and a crash with other cluster managers.
  * - `incidents [OPTIONS]` compares the downtime in incidents with keepalived and Pacemaker.
  * - `idle [MINUTES [EXECUTABLE]]` compares the cost of an idle cluster with keepalived's.
+ * - `costs [EXECUTABLE]` measures each command and request at two sizes, beside its floor.
+ * - `setup-floor [EXECUTABLE]` does the same for `hb setup`, on booted hosts.
  * - `large-deploy [EXECUTABLE]` deploys one edit beside 20, 200 and 2,000 TLS sites.
  * - `deploy-floor` compares the cost of a deployment with that of rsync, a test and a reload.
  * - `large-site [EXECUTABLE]` measures the heartbeat's delay beside thousands of compared files.
@@ -19,6 +21,8 @@ import { fileURLToPath } from "node:url";
 import { explainWhyHostCannotRunDemo, type HbExecutableArgv } from "../../src/cli/demo/lab/mod.ts";
 import { LAUNCHER, prepareUncompiled } from "../../tools/uncompiled.ts";
 import { compareWithBaseline } from "./against_baseline.ts";
+import { measureCosts } from "./costs/costs.ts";
+import { compareSetupWithFloor } from "./costs/setup.ts";
 import { measureEngine } from "./engine_time.ts";
 import { compareDeployWithFloor } from "./deploy_floor.ts";
 import { compareIdleCost } from "./idle.ts";
@@ -52,6 +56,11 @@ if (first === "incidents") {
 }
 if (first === "idle" && Number(second ?? IDLE_MINUTES) > 0) {
   await compareIdleCost(HB, Number(second ?? IDLE_MINUTES), Deno.args[2]);
+  Deno.exit(0);
+}
+if (first === "costs" || first === "setup-floor") {
+  const measure = first === "costs" ? measureCosts : compareSetupWithFloor;
+  await measure(second === undefined ? HB : [Deno.realPathSync(second)]);
   Deno.exit(0);
 }
 if (first === "large-deploy") {
@@ -103,7 +112,8 @@ if (first === "scheduler" && rounds >= 1) {
 }
 console.error(
   "Usage: deno task bench {incidents [OPTIONS] | side-by-side [ROUNDS] | " +
-    "idle [MINUTES [EXECUTABLE]] | {large-site|large-deploy} [EXECUTABLE] | " +
+    "idle [MINUTES [EXECUTABLE]] | " +
+    "{costs|setup-floor|large-site|large-deploy} [EXECUTABLE] | " +
     "{memory|memory-uncompiled} [MINUTES] | virtual-ips [COUNT...] | " +
     "cold-starts [STARTS [NODES [DEADTIME]]] | baseline EXECUTABLE [ROUNDS] | " +
     "deploy-floor | scheduler [ROUNDS] | engine}",
