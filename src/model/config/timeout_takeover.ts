@@ -16,7 +16,7 @@ import { type ClusterConfig, mustStopWithoutQuorum } from "./cluster.ts";
 import { colocatedUnits, isBinding, namesOfUnit } from "./colocation_graph.ts";
 import type { ColocationConstraint } from "./constraint.ts";
 import { effectiveMetaAttributes, resourceHierarchyByName } from "./part.ts";
-import { resourcesThatMustRunOnce, runsEverywhere } from "./run_once.ts";
+import { replicatedAddressesOf, resourcesThatMustRunOnce, runsEverywhere } from "./run_once.ts";
 import { safetyPolicyOf } from "./safety_policy.ts";
 import { servicesBehind } from "./services_behind.ts";
 import { type Unit, unitsOf } from "./unit.ts";
@@ -43,12 +43,16 @@ export function resourcesWithoutFailover(config: ClusterConfig): readonly Resour
 }
 
 /** The ways to give such a resource its failover. `overlap` is no advice for one with data. */
-export function unprotectedRemedy(id: ResourceId, { clones, resources }: ClusterConfig): string {
+export function unprotectedRemedy(id: ResourceId, config: ClusterConfig): string {
+  const { clones, resources } = config;
   const isUnknown = clones.every(({ of }) => of !== id) &&
     resources.some((one) =>
       one.id === id && !isStorageAgent(one.agent) && serviceOfAgent(one.agent) === undefined
     );
-  const overlap = `If a second copy can lose no write, run: hb set resource.${id}.overlap true. `;
+  const condition = replicatedAddressesOf(config).has(id)
+    ? "the servers have their own quorum, as in Galera"
+    : "a second copy can lose no write";
+  const overlap = `If ${condition}, run: hb set resource.${id}.overlap true. `;
   return "add a fence device (hb fence add --help), or a [watchdog] and a third vote. " +
     `${isUnknown ? overlap : ""}To accept a split brain, run: hb set fencing.enabled false`;
 }

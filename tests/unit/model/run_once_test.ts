@@ -1,4 +1,4 @@
-import { assertEquals } from "@std/assert";
+import { assertEquals, assertMatch } from "@std/assert";
 import { parseConfig } from "../../../src/config/mod.ts";
 import {
   asResourceId,
@@ -129,4 +129,12 @@ Deno.test("overlap is a remedy only for a service that is not known to store dat
     unprotectedRemedy(asResourceId("it"), parse([resource("it", agent)])).includes("overlap");
   const agents = ["systemd:app", "systemd:mariadb", "systemd:postfix", "ocf:heartbeat:Filesystem"];
   assertEquals(agents.map(offers), [true, false, false, false]);
+});
+
+Deno.test("the address of replicated servers is offered overlap only for their own quorum", () => {
+  const config = parse([vip("vip", 1), ...follow("mariadb-check")]);
+  assertMatch(
+    unprotectedRemedy(asResourceId("vip"), config),
+    /\. If the servers have their own quorum, as in Galera, run: hb set resource\.vip\.overlap true/,
+  );
 });
