@@ -8,7 +8,7 @@
 import type { NodeName } from "./names.ts";
 import { type HbReleaseInfo, LAST_RELEASE, precedesRelease } from "./version.ts";
 
-interface NodeRelease {
+export interface NodeRelease {
   readonly name: NodeName;
   /** Null if the node is offline. */
   readonly hb: Pick<HbReleaseInfo, "version"> | null;

@@ -1,27 +1,33 @@
 /** Checks the file, and this executable, against the cluster that is running. */
 import type { ConfigParseResult, ConfigProblem } from "../../config/mod.ts";
-import { explainOldPeers, isTwoNodeCluster } from "../../model/mod.ts";
+import { explainOldPeers, isTwoNodeCluster, type NodeRelease } from "../../model/mod.ts";
 import { outdatedTwoNodePeerWarning } from "../../engine/node/mod.ts";
 import type { StatusDocument } from "../../views/status/mod.ts";
 import type { ParsedArgs } from "../command.ts";
 import { fetchDaemonStatus } from "../daemon_client.ts";
 import type { CliIo } from "../io.ts";
 
-export async function checkRunningCluster(
-  parsed: ConfigParseResult,
+/** Returns null if no daemon answers, because `hb check` also runs before the first start. */
+export async function fetchRunningCluster(
   file: string,
   given: ParsedArgs,
   io: CliIo,
-): Promise<readonly ConfigProblem[]> {
-  if (parsed.config === null) return [];
-  // `hb check` also runs before the daemon has started.
+): Promise<StatusDocument | null> {
   const status = await fetchDaemonStatus(withInstanceSocket(given, file, io), io);
-  if (!status.ok) return [];
-  return [
-    ...checkVersions(parsed, file, status.value),
-    ...checkTwoNodePeer(parsed, file, status.value),
-  ];
+  return status.ok ? status.value : null;
 }
+
+export const checkRunningCluster = (
+  parsed: ConfigParseResult,
+  file: string,
+  status: StatusDocument,
+): readonly ConfigProblem[] => [
+  ...checkVersions(parsed, file, status),
+  ...checkTwoNodePeer(parsed, file, status),
+];
+
+export const releasesOf = ({ snapshot, version }: StatusDocument): readonly NodeRelease[] =>
+  snapshot.nodes.map(({ name, hb }) => ({ name, hb: name === snapshot.node ? { version } : hb }));
 
 /** The daemon of `hb@NAME` names only its file when it runs `hb check`. */
 function withInstanceSocket(given: ParsedArgs, file: string, io: CliIo): ParsedArgs {
@@ -36,12 +42,10 @@ function withInstanceSocket(given: ParsedArgs, file: string, io: CliIo): ParsedA
 function checkVersions(
   { config, locate }: ConfigParseResult,
   file: string,
-  { snapshot, version }: StatusDocument,
+  status: StatusDocument,
 ): readonly ConfigProblem[] {
-  if (snapshot.cluster !== config?.name) return [];
-  const old = explainOldPeers(
-    snapshot.nodes.map(({ name, hb }) => ({ name, hb: name === snapshot.node ? { version } : hb })),
-  );
+  if (status.snapshot.cluster !== config?.name) return [];
+  const old = explainOldPeers(releasesOf(status));
   if (old === null) return [];
   const message = `Incompatible versions: ${old}, or stop hb on all nodes before the upgrade`;
   return [{ severity: "error", file, ...locate(["cluster", "name"]), message }];

@@ -33,11 +33,13 @@ export interface Switchover {
 const SAFE_AGENT =
   /^(Stateful|db2|drbd|mpathpersist|pgsqlms|sg_persist|SAPHana(Controller)?|SAPInstance)$/;
 
+export const isSwitchoverVerified = (unit: Unit): boolean =>
+  !hasReplicas(unit) || databaseOf(unit.members) !== null ||
+  unit.members.some(({ agent }) => SAFE_AGENT.test(agent.type));
+
 /** Why hb cannot show that the new primary has every write. Null if it can, or if the agent does. */
 export function unverifiedSwitchover({ unit, from, to }: Switchover): string | null {
-  const isVerified = !hasReplicas(unit) || databaseOf(unit.members) !== null ||
-    unit.members.some(({ agent }) => SAFE_AGENT.test(agent.type));
-  return isVerified
+  return isSwitchoverVerified(unit)
     ? null
     : `nothing shows that the replica of ${unit.name} on ${to} has every write from ${from}`;
 }
