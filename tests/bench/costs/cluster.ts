@@ -4,7 +4,9 @@ import {
   type HbExecutableArgv,
   labClusterToml,
   type LabNode,
+  until,
 } from "../../../src/cli/demo/lab/mod.ts";
+import type { ResourceView } from "../../../src/engine/node/mod.ts";
 import { repeatedHistory, ROLES, type Service, servicesOf, tomlTables } from "./inputs.ts";
 import { commandCost, DaemonMeter, leastOf } from "./processor_time.ts";
 import { atBothSizes, type Pair, type Row } from "./row.ts";
@@ -12,7 +14,7 @@ import { atBothSizes, type Pair, type Row } from "./row.ts";
 /** The larger file is close to the size that `hb apply` accepts. */
 const GROUPS: Pair = [12, 120];
 const EVENTS: Pair = [2500, 25_000];
-const DEADLINE = 120_000;
+const DEADLINE = 300_000;
 const LISTEN = "127.0.0.1:7694";
 const REQUESTS = 10;
 
@@ -96,15 +98,33 @@ async function withCluster<Value>(
       for (const name of services.flatMap(({ programs }) => programs)) {
         Deno.writeTextFileSync(`${node.directory}/init.d/${name}`, INIT_SCRIPT, { mode: 0o755 });
       }
-      node.start();
+      await startManually(node, services.filter(({ home }) => home === node.name));
     }
+    for (const node of lab.nodes) node.start();
     const node = lab.node(1);
-    for (const { name, home } of services.toReversed()) await node.sees(name, home, DEADLINE);
+    await awaitStart(node);
     const meter = await DaemonMeter.calibrate(lab.nodes.map(({ daemon }) => daemon.pid));
     return await use({ node, services, text, meter });
   } finally {
     await lab.close();
   }
+}
+
+/** hb adopts running services, which takes half as long as their start. */
+async function startManually(node: LabNode, services: readonly Service[]): Promise<void> {
+  const addresses = services.map(({ address }) => `address add ${address}/32 dev eth0`);
+  const states = services.flatMap(({ programs }) => programs.map((one) => `/run/${one}.started`));
+  await node.shell(`echo '${addresses.join("\n")}' | ip -batch - && touch ${states.join(" ")}`);
+}
+
+/** Polls slowly, because each status of a large cluster delays the start. */
+async function awaitStart(node: LabNode): Promise<void> {
+  const isProbed = ({ on }: ResourceView): boolean =>
+    on.filter(({ state }) => state !== "unknown").length === 2;
+  const isStarted = async () =>
+    (await node.status())?.snapshot.units
+      .every(({ holder, resources }) => holder !== null && resources.every(isProbed)) ?? false;
+  await until("all groups run", DEADLINE, isStarted, () => node.diagnostics(), 1000);
 }
 
 const hbCost = ({ node, meter }: Cluster, ...args: readonly string[]): Promise<number> =>
