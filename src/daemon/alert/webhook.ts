@@ -8,6 +8,7 @@ import {
   type SelectedProxy,
   selectProxyForUrl,
 } from "../../host/net/proxy.ts";
+import { clearTimeout, setTimeout } from "../../host/system/timers.ts";
 import type { Refusal } from "./refusal.ts";
 import { readRefusalText } from "./refusal_text.ts";
 
@@ -40,7 +41,13 @@ export class WebhookSender {
   /** Returns null on success. */
   async post(alert: AlertConfig, body: string): Promise<Refusal | null> {
     const { webhook, headers, timeout } = alert;
-    const signal = AbortSignal.any([this.#end.signal, AbortSignal.timeout(timeout)]);
+    // Do not use AbortSignal.any: in Deno 2.4, `#end` would keep an entry for every request.
+    const request = new AbortController();
+    const { signal } = request;
+    const abort = (): void => request.abort();
+    const timer = setTimeout(abort, timeout);
+    this.#end.signal.addEventListener("abort", abort);
+    if (this.#end.signal.aborted) abort();
     let route = "";
     try {
       const url = new URL(webhook ?? "");
@@ -79,6 +86,9 @@ export class WebhookSender {
       // The CA bundle may have been damaged or incomplete, so the next attempt reads it again.
       if (why.includes("UnknownIssuer")) await this.#closeClients();
       return { why: redactSecretsInText(why, secretsOf(alert)) + route, kind: "outage" };
+    } finally {
+      clearTimeout(timer);
+      this.#end.signal.removeEventListener("abort", abort);
     }
   }
 }
