@@ -35,14 +35,16 @@ export async function awaitNodesJoined(
     async () => {
       const { nodes: all, node: observer, quorum } = await observe();
       const nodes = all.filter(({ name }) => names.includes(name));
-      const missing = nodes.filter((node) =>
-        !hasNodeJoinedCluster(node) || node.sameConfig === false ||
-        node.readiness?.verified === false
-      );
+      const missing = nodes.filter((one) => !hasNodeJoinedCluster(one) || one.sameConfig === false);
       if (missing.length > 0 || !quorum.held) {
         const states = all.map(({ name, standing }) => `${name} is ${standing}`).join(", ");
         return `${observer} reports that ${states}. Check that all firewalls admit the ` +
           "heartbeat port, and see journalctl -u hb";
+      }
+      const testing = nodes.find(({ readiness }) => readiness?.verified === false);
+      if (testing !== undefined) {
+        return `${testing.name} has not verified its readiness yet. If its preflight is slow, ` +
+          "repeat the command with a longer --timeout";
       }
       for (const { name, readiness } of nodes) {
         for (const { resource, reason } of readiness?.failed ?? []) {

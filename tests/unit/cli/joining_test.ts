@@ -1,0 +1,23 @@
+/** The wait of `hb setup` and `hb node add` names what is missing. */
+import { assertMatch, assertRejects } from "@std/assert";
+import { awaitNodesJoined } from "../../../src/cli/setup/verify.ts";
+import type { NodeView } from "../../../src/engine/node/mod.ts";
+import * as views from "../views/status/documents.ts";
+import { fakeIo } from "./fake_io.ts";
+
+async function timeoutBeside(peer: Partial<NodeView>) {
+  const { snapshot } = views.statusDocumentOf({
+    nodes: [views.localNodeView(), views.peerView(peer)],
+  });
+  const joining = awaitNodesJoined(["n1", "n2"], () => Promise.resolve(snapshot), 1000, fakeIo());
+  return (await assertRejects(() => joining, Error)).message;
+}
+
+Deno.test("a node without heartbeats points to the firewall", async () => {
+  assertMatch(await timeoutBeside({ standing: "offline" }), /n2 is offline\. Check .* firewalls/);
+});
+
+Deno.test("a slow preflight does not", async () => {
+  const readiness = { verified: false, failed: [], inconclusive: [], excluded: [] };
+  assertMatch(await timeoutBeside({ readiness }), /1s: n2 has not verified .* longer --timeout$/);
+});
