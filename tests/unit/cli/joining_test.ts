@@ -1,5 +1,6 @@
 /** The wait of `hb setup` and `hb node add` names what is missing. */
-import { assertMatch, assertRejects } from "@std/assert";
+import { assertMatch } from "@std/assert";
+import { withControlCharsEscapedInOutput } from "../../../src/cli/io.ts";
 import { awaitNodesJoined } from "../../../src/cli/setup/verify.ts";
 import type { NodeView } from "../../../src/engine/node/mod.ts";
 import * as views from "../views/status/documents.ts";
@@ -9,8 +10,9 @@ async function timeoutBeside(peer: Partial<NodeView>) {
   const { snapshot } = views.statusDocumentOf({
     nodes: [views.localNodeView(), views.peerView(peer)],
   });
-  const joining = awaitNodesJoined(["n1", "n2"], () => Promise.resolve(snapshot), 1000, fakeIo());
-  return (await assertRejects(() => joining, Error)).message;
+  const io = withControlCharsEscapedInOutput(fakeIo());
+  return await awaitNodesJoined(["n1", "n2"], () => Promise.resolve(snapshot), 1000, io)
+    .then(() => "joined", String);
 }
 
 Deno.test("a node without heartbeats points to the firewall", async () => {

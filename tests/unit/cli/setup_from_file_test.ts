@@ -71,7 +71,7 @@ Deno.test("hb setup --config --dry-run accepts nodes in different subnets and pr
 Deno.test("hb setup --config validates with the OCF agents before it starts hb", async () => {
   const line = `${SETUP} --dry-run`;
   const step = "node2.example.com: let the OCF agents validate";
-  const files = { "new/cluster.toml": CONFIG.replace("systemd:", "ocf:heartbeat:") };
+  const files = { "new/cluster.toml": CONFIG.replace("systemd:nginx", "ocf:heartbeat:apache") };
   const output = await expect(0, line, step, {}, files);
   assert(output.indexOf(step) < output.indexOf("enable and start hb"), output);
   await expect(0, `${line} --no-start`, step, {}, files);

@@ -139,7 +139,7 @@ Deno.test("a bug in a snapshot's warnings leaves the rest of the snapshot, and r
 
 Deno.test("a bug in one status warning raises a condition, and hides no other warning", () => {
   const document = statusDocumentOf(snapshotOf(guardedPair(), n1), { hasUnloadedFile: true });
-  const before = statusWarningsOf(document).map(({ code }) => code);
+  const before = statusWarningsOf({ ...document }).map(({ code }) => code);
   Object.defineProperty(document, "changedHostName", { get: planted });
   assertEquals(statusWarningsOf(document).map(({ code }) => code), [...before, "internal_error"]);
   assertMatch(statusWarningsOf(document).at(-1)!.text, /^Internal error in a status warning/);
