@@ -48,8 +48,11 @@ export function findFailedTakeover(
 ): FailedTakeover | undefined {
   const { snapshot } = document;
   if (describeMissingQuorum(snapshot) !== null) return undefined;
-  const isPeerLost = [...upNodeNames(before.snapshot).difference(upNodeNames(snapshot))]
-    .some((name) => name !== node);
+  const gone = upNodeNames(before.snapshot).difference(upNodeNames(snapshot));
+  // In a site shutdown, the nodes that are already in standby power off meanwhile.
+  const isPeerLost = before.snapshot.nodes.some(({ name, standby, witness }) =>
+    name !== node && !standby && !witness && gone.has(name)
+  );
   return unitsIn(document, services).flatMap((unit): FailedTakeover | [] => {
     if (nodesWithAnyResourceActive(unit, snapshot).includes(node)) return [];
     const [earlier, reports] = [reportsOf(unitsIn(before, [unit.name])), reportsOf([unit])];

@@ -1,7 +1,8 @@
 /** Tests that `hb standby` and `hb online` fail if a patch script must not continue. */
 import "../../../support/pure.ts";
 import { assertEquals, assertLess, assertMatch } from "@std/assert";
-import type { HealthCheckResult, NodeName } from "../../../../src/model/mod.ts";
+import { findFailedTakeover } from "../../../../src/cli/control/failed_takeover.ts";
+import { asUnitName, type HealthCheckResult, type NodeName } from "../../../../src/model/mod.ts";
 import type { ClusterShape } from "../../../support/cluster_config.ts";
 import { hb } from "../../cli/simulated_cluster.ts";
 import { exited } from "../executor/executor_rig.ts";
@@ -126,6 +127,15 @@ async function resting(shape: Partial<ClusterShape> = STATELESS): Promise<Servic
   assertMatch(await hb(rig, n1, "standby n2"), /^\[0\]/);
   return rig;
 }
+
+Deno.test("the loss of a peer ends a standby, unless that peer was in standby too", async () => {
+  for (const [rig, isUndone] of [[site(), true], [await resting({}), false]] as const) {
+    const services = [asUnitName("web")];
+    const handover = { node: n1, services, before: rig.status(), keepServices: false };
+    await hb(rig, n1, "standby");
+    assertEquals(findFailedTakeover(handover, crash(rig, n2).status()) !== undefined, isUndone);
+  }
+});
 
 const CANNOT_SERVE = "^\\[1\\] Node cannot serve: n2 is no longer in standby, but ";
 
