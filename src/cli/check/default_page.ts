@@ -3,7 +3,7 @@ import { shellCommand } from "../../base/mod.ts";
 import { configuredVipAddresses } from "../../config/mod.ts";
 import { type ClusterConfig, type NodeName, serviceKindOf } from "../../model/mod.ts";
 import type { CliIo } from "../io.ts";
-import { isFilePage, MAX_NAMES, readServerNames } from "../setup/check_trial.ts";
+import { MAX_NAMES, mayBePlaceholder, readServerNames } from "../setup/check_trial.ts";
 import { probeHttp, probeHttps } from "../setup/probes.ts";
 import { healthCheckEndpointOnVirtualIp } from "../setup/services.ts";
 import { RootShellHost } from "../ssh/host.ts";
@@ -34,15 +34,14 @@ export async function adviseOnDefaultPages(
     const request = (name?: string) => probe(host, server, { ...check, host: name }, SECONDS);
     const names = await readServerNames(host, compare);
     if (names.length > MAX_NAMES || names.every((one) => tested.includes(one))) continue;
-    const usual = (await request())?.page;
-    if (usual === undefined) continue;
-    // Beside the user's own page, a name may belong to another address.
-    if (vips.length > 1 && !isFilePage(usual)) continue;
+    const usual = await request();
+    if (usual === null || !mayBePlaceholder(usual)) continue;
     const responses = await Promise.all(names.map((name) => request(name)));
     // The default server is then one of the user's sites.
-    if (responses.some((one) => one?.page === usual)) continue;
+    if (responses.some((one) => one?.page === usual.page)) continue;
     const name = names.find((one, at) =>
-      !tested.includes(one) && responses[at]?.passed && !responses[at].redirectsToHttps
+      !tested.includes(one) && responses[at]?.passed && !responses[at].redirectsToHttps &&
+      !responses[at].isAlias
     );
     if (name === undefined) continue;
     lines.push(

@@ -5,9 +5,9 @@
  * name, a certificate or another protocol; a weaker check is then the best one. Or the site is
  * faulty, and a weaker check would hide that. So a fault ends the search.
  *
- * The bare address often leads to a packaged default page, which passes while the site fails. So a
- * name from the server's configuration is preferred, unless any name gets the bare address's
- * page: the default server is then one of the user's sites.
+ * The bare address often leads to a *placeholder*, such as a packaged page, which passes while the
+ * site fails. A name from the server's configuration is then preferred, unless any name gets the
+ * same page: the default server is then one of the user's sites.
  */
 import { shellCommand } from "../../base/mod.ts";
 import { PAGE_ERRORS } from "../../views/status/mod.ts";
@@ -39,8 +39,10 @@ export interface TrialSite {
  */
 type Outcome = "served" | "redirected" | "rejected" | "unanswered" | "faulty";
 
-/** `page` and `status` describe the response of the node with the lowest status. */
-export interface Trial extends Pick<HttpProbeResult, "page" | "status"> {
+type Response = Pick<HttpProbeResult, "page" | "status" | "isAlias">;
+
+/** The response is that of the node with the lowest status. */
+export interface Trial extends Response {
   readonly check: RequestedCheck;
   readonly outcome: Outcome;
   /** The request and its result, for the plan. */
@@ -61,8 +63,9 @@ export async function tryChecks(site: TrialSite): Promise<readonly Trial[]> {
   const usual = bare.at(-1);
   const [host] = site.hosts;
   if (host === undefined || usual?.outcome === "faulty") return bare;
-  const names = await readServerNames(host, site.files);
   const isServed = usual?.outcome === "served";
+  if (isServed && !mayBePlaceholder(usual)) return bare;
+  const names = await readServerNames(host, site.files);
   // A name that hb does not try may be the default server's.
   if (isServed && names.length > MAX_NAMES) return bare;
   // A retired site gets an error.
@@ -88,15 +91,19 @@ export async function tryChecks(site: TrialSite): Promise<readonly Trial[]> {
 }
 
 /** A packaged default page is a file. */
-export const isFilePage = (page: string = ""): boolean => /last-modified/i.test(page);
+const isFilePage = (page: string = ""): boolean => /last-modified/i.test(page);
 
 const isMissing = (status: number): boolean => status >= 400 && status !== UNAUTHORIZED;
 
-/** A page is stronger than a redirect to another name, and that is stronger than a missing page. */
-function rankOf({ outcome, status = 0, check }: Trial): number {
+/** Any other response may come from an application, which the check must not lose. */
+export const mayBePlaceholder = ({ page, status = 0, isAlias = false }: Response): boolean =>
+  isFilePage(page) || isMissing(status) || isAlias;
+
+/** A name's page is strongest, then its redirect. An alias or a missing page tests no site. */
+function rankOf({ outcome, status = 0, isAlias, check }: Trial): number {
   if (outcome !== "served") return outcome === "redirected" ? 4 : outcome === "rejected" ? 5 : NaN;
   if (check.page?.host === undefined) return 2;
-  return isMissing(status) ? 3 : status >= 300 && status < 400 ? 1 : 0;
+  return isMissing(status) || isAlias ? 3 : status >= 300 && status < 400 ? 1 : 0;
 }
 
 export const strongestOf = (trials: readonly Trial[]): Trial | undefined =>
@@ -167,9 +174,9 @@ async function tryCheck(site: TrialSite, check: RequestedCheck): Promise<Trial> 
     response?.status === undefined ? [] : { host, status: response.status }
   );
   const { doubt, ...expected } = await expectationFrom(seen, site.files);
-  const { page, status } =
+  const { page, status, isAlias } =
     responses.toSorted((one, other) => (one.status ?? 0) - (other.status ?? 0))[0] ?? {};
-  return { check: { ...check, ...expected }, outcome, text, doubt, page, status };
+  return { check: { ...check, ...expected }, outcome, text, doubt, page, status, isAlias };
 }
 
 function outcomeOf({ passed, redirectsToHttps, isLate, status }: HttpProbeResult): Outcome {

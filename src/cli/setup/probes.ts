@@ -48,6 +48,8 @@ export interface HttpProbeResult {
   readonly passed: boolean;
   readonly result: string;
   readonly redirectsToHttps: boolean;
+  /** The name redirects permanently to another one. */
+  readonly isAlias?: boolean;
 }
 
 /**
@@ -122,8 +124,12 @@ function resultOf(response: string, check: HttpRequest, seconds: number): HttpPr
     const result = `no HTTP response${isLate ? ` within ${seconds} s` : ""}`;
     return { passed: false, isLate, result, redirectsToHttps: false };
   }
+  const nameIn = (url = ""): string | undefined => URL.parse(url)?.hostname;
+  const target = nameIn(/^location: *(\S+)/im.exec(response)?.[1]);
   return {
     status,
+    isAlias: [301, 308].includes(status) && target !== undefined &&
+      target !== (check.host ?? nameIn(check.http)),
     page: [status, ...response.match(/^(etag|content-length|last-modified):.*/gim) ?? []].join(),
     isLate: false,
     passed: status === TOO_MANY_REQUESTS || (check.status?.includes(status) ?? status < 400),

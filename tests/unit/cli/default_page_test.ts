@@ -10,29 +10,43 @@ import { TWO_NODES } from "../../support/cluster_config.ts";
 const n1 = asNodeName("n1");
 const MANY = [..."abcdefgh"].map((one) => `${one}.test`).join(" ");
 
-/** The server's names, and the one to check. Its default server is shop.test. */
-const CASES = [
+const FILE = "200\nLast-Modified: 1";
+const APPLICATION = "200\nContent-Length: 1";
+const ALIAS = "301\nLocation: http://example.test/";
+
+/**
+ * The server's names, the one to check, the default server's response, and that of the other sites.
+ * The default server also has the name shop.test.
+ */
+const CASES: readonly (readonly [string, string | undefined, string?, string?])[] = [
   ["blog.test", "blog.test"],
   ["shop.test blog.test", undefined],
   ["blog.test shop.test", undefined],
   [`${MANY} shop.test`, undefined],
-] as const;
+  ["blog.test", "blog.test", ALIAS],
+  ["blog.test", "blog.test", FILE, "302\nLocation: http://login.test/"],
+  ["blog.test", "blog.test", FILE, "301\nLocation: http://blog.test/home/"],
+  ["blog.test", undefined, FILE, ALIAS],
+  ["blog.test", undefined, APPLICATION, ALIAS],
+  ["blog.test", undefined, APPLICATION, FILE],
+  ["blog.test", undefined, "302\nLocation: /login", FILE],
+];
 
-function reply(names: string, command: string): string {
+function reply([names, , usual = FILE, other = APPLICATION]: typeof CASES[0], command: string) {
   if (command.includes("server_?name")) return `server_name ${names};`;
   const isOther = /Host: (?!shop)\w+\.test/.test(command);
-  return command.includes("/dev/tcp") ? `HTTP/1.1 200\nContent-Length: ${isOther ? 1 : 2}` : "";
+  return command.includes("/dev/tcp") ? `HTTP/1.1 ${isOther ? other : usual}` : "";
 }
 
-Deno.test("the set-up leaves the bare address only if the default server is no named site", async () => {
-  for (const [names, expected] of CASES) {
+Deno.test("the set-up leaves the bare address only if the default server is no site", async () => {
+  for (const one of CASES) {
     const host = new RootShellHost(n1, {
       run: (script, input) =>
-        Promise.resolve({ status: 0, stdout: reply(names, script + input), stderr: "" }),
+        Promise.resolve({ status: 0, stdout: reply(one, script + input), stderr: "" }),
       close: () => Promise.resolve(),
     });
     const site = { hosts: [host], vip: "192.168.1.100", ports: [80], files: ["/etc/nginx"] };
-    assertEquals(strongestOf(await tryChecks(site))!.check.page!.host, expected, names);
+    assertEquals(strongestOf(await tryChecks(site))!.check.page!.host, one[1], one.join());
   }
 });
 
@@ -59,7 +73,7 @@ Deno.test("the set-up finds a site that has only HTTPS behind the packaged page"
   }
 });
 
-Deno.test("hb check offers a name only if the default server is no named site", async () => {
+Deno.test("hb check offers a name only if the default server is no site", async () => {
   const config = parseConfigOrAbort(`[cluster]
 name = "web"
 ${TWO_NODES}
@@ -76,10 +90,10 @@ agent = "systemd:nginx"
 compare = ["/etc/nginx"]
 check = { http = "http://[vip]/" }
 `);
-  for (const [names, expected] of CASES) {
+  for (const one of CASES) {
     const [line] = await adviseOnDefaultPages(config, n1, {
-      runTool: (argv) => Promise.resolve({ status: 0, output: reply(names, argv.join(" ")) }),
+      runTool: (argv) => Promise.resolve({ status: 0, output: reply(one, argv.join(" ")) }),
     });
-    assertEquals(line?.split("check.host ")[1], expected, names);
+    assertEquals(line?.split("check.host ")[1], one[1], one.join());
   }
 });
