@@ -157,6 +157,14 @@ sed s/libc.so.6/libQ.so.6/ /usr/lib/apache2/modules/mod_mpm_event.so >/opt/modul
         assertMatch(await test(host, [...NGINX, "-c", "/opt/m.conf"]), /libQ/);
       }
     });
+    await t.step("a server may read a file beside its PID file", async () => {
+      await host.shell("mkdir /run/nginx; head -c 80 /dev/urandom >/run/nginx/ticket");
+      assertEquals(await beside("ssl_session_ticket_key /run/nginx/ticket;"), "passed");
+      await host.shell("echo 1 >/run/nginx/a.pid");
+      await host.write("/opt/m.conf", "pid /run/nginx/a.pid; events {}", 0o644);
+      assertEquals(await test(host, [...NGINX, "-c", "/opt/m.conf"]), "passed");
+      assertEquals(await host.shell("cat /run/nginx/a.pid; rm -r /run/nginx"), "1\n");
+    });
     await t.step("a log directory may be below a link", async () => {
       await host.shell("mkdir -p /srv/sites/a; ln -s /srv/sites /var/log/nginx/sites");
       assertEquals(await beside("access_log /var/log/nginx/sites/a/a.log;"), "passed");

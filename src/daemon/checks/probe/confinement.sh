@@ -136,7 +136,7 @@ bind_run_mounts() {
 confine() {
   view=$work/view replaced='' hidden='' tops='' top=
   rm -rf "$view" "${work:?}/var"
-  replace /run '*.pid' 'hb*' dbus lock nginx apache2 httpd || return
+  replace /run '*.pid' 'hb*' dbus lock || return
   for name in lock nginx apache2 httpd; do [ ! -d /run/$name ] || mkdir "$view/run/$name"; done
   confinement="$read_only
 --property=CapabilityBoundingSet=CAP_CHOWN CAP_DAC_OVERRIDE CAP_DAC_READ_SEARCH CAP_FOWNER \
