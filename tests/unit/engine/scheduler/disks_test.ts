@@ -100,6 +100,22 @@ Deno.test("a disk never stops a running service", () => {
   }
 });
 
+Deno.test("a service restarts in place after its stop has unmounted the disk", () => {
+  const restartsBeside = (peer: ClusterNodeState, last = "n2"): boolean =>
+    computePlan(initialScheduleInput({
+      ...DEFAULT_CLUSTER_STATE,
+      config: configWith(),
+      nodes: [peer, node("n2", UNMOUNTED)],
+      lastHolders: { [db]: asNodeName(last) },
+    })).actions.some(({ kind }) => kind === "start");
+  for (const peer of [standby(), gone("reported"), gone("leaseExpired", UNMOUNTED)]) {
+    assert(restartsBeside(peer));
+    assert(!restartsBeside(peer, "n1"), "that would be a move");
+  }
+  assert(!restartsBeside(standby(MOUNTED)));
+  assert(!restartsBeside(gone("reported", MOUNTED)));
+});
+
 const STARTED = { [db]: { ...STOPPED_RESOURCE_REPORT, state: "started" } } as const;
 
 Deno.test("a move relies only on a stop that will unmount the disk", () => {

@@ -2,8 +2,8 @@
  * The DC's record of the node on which each resource was last active. A node is recorded as soon as
  * the DC tells it to start the resource.
  *
- * Only `isResourcePossiblyActiveOn` relies on the record for safety. All other uses are placement
- * preferences.
+ * Only `isResourcePossiblyActiveOn` and the rule for disks rely on the record for safety. All other
+ * uses are placement preferences.
  *
  * A new DC begins with an empty record. It therefore waits for every node whose state is unknown.
  */

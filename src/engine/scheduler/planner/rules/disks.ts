@@ -39,10 +39,14 @@ export function diskConflictOf(
 ): ClusterDecisionReason | null {
   const { resource, path } = disk;
   if (isActiveFailedOrChanging(resourceStatusOn(node, { id: resource }))) return null;
-  const others = state.nodes.filter((other) => other !== node && !isOff(other, state));
+  // Before a restart in place, hb has started the resource nowhere else, so silence is no suspicion.
+  const isRestart = lastActiveNodeOfResource(resource, state) === node.name;
+  const others = state.nodes.filter((other) =>
+    other !== node && !isOff(other, state) &&
+    (!isRestart || other.disks?.some((one) => one.isMounted && mayBeSameDisk(disk, one)))
+  );
   if (disk.isMounted) {
-    // A restart in place is no move.
-    if (lastActiveNodeOfResource(resource, state) === node.name) return null;
+    if (isRestart) return null;
     const other = others.find(({ disks }) => disks?.some((one) => isMountedTwice(disk, one)));
     return other ? { kind: "diskMountedTwice", path, nodes: [node.name, other.name] } : null;
   }
