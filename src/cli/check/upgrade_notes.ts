@@ -106,8 +106,8 @@ const mariadbNotes = (config: ClusterConfig): readonly string[] =>
     `The address of ${name} follows the data, so a move waits for a server that lags. To fail ` +
     `over after replication has stopped, run: hb accept-data-loss ${name} NODE`,
     ...lateFencingNotes(name, config),
-    `Until the last node is upgraded, ${name} may not fail over, and the status warns ` +
-    "Replication not verified.",
+    `Upgrade the active node of ${name} last. Otherwise ${name} can neither move nor fail over ` +
+    "until its standby is upgraded too.",
   ]);
 
 const replicaNotes = (config: ClusterConfig): readonly string[] =>

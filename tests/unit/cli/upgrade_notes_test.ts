@@ -100,7 +100,7 @@ Deno.test("hb check names the consent that a pair's replica needs, and an unveri
   assertEquals(await notes(unfenced), "");
 });
 
-Deno.test("hb check says that MariaDB's address follows the data, and may not fail over meanwhile", async () => {
+Deno.test("hb check says that MariaDB's address follows the data, and which node is last", async () => {
   const command = JSON.stringify(
     mariadbChecksFor("mariadb-admin --protocol=socket ping")!.writable,
   );
@@ -110,7 +110,7 @@ Deno.test("hb check says that MariaDB's address follows the data, and may not fa
     '[[location]]\nresource = "main"\nrule = "mariadb-check lt 1"\nscore = "-INFINITY"\n';
   assertMatch(
     await notes(text),
-    /follows the data.*hb accept-data-loss main NODE.*may not fail over/s,
+    /follows the data.*hb accept-data-loss main NODE.*Upgrade the active node of main last/s,
   );
   assertEquals(await notes(text.replace('"hb:vip"', "$&\noverlap = true")), "");
 });
