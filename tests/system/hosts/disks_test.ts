@@ -89,6 +89,19 @@ hostScenario("a disk that a unit requires is never mounted twice", {}, async (ho
       await awaitBothReportActive(hosts, "n1");
     });
 
+    await step("a crash does not move the service to a stale second mount", async () => {
+      await n2.shell("systemctl start srv-data.mount");
+      await status(/^CLUSTER CRIT.*Disk mounted twice/);
+      const pid = (host: BootedHost) => host.shell("systemctl show --value -p MainPID nginx");
+      const before = await pid(n1);
+      await n1.shell("systemctl kill -s KILL nginx");
+      const runs = async (host: BootedHost) => !["0\n", before].includes(await pid(host));
+      await until("nginx runs", EVENTUAL_TIMEOUT_MS, async () => await runs(n1) || await runs(n2));
+      assertEquals([await runs(n1), await mounters()], [true, "n1,n2"]);
+      await n2.shell("systemctl stop srv-data.mount");
+      await status(/^CLUSTER WARN: Failover not possible/);
+    });
+
     await step("a mount in a private namespace keeps the service on its node", async () => {
       await n1.shell("systemd-run --unit=side -p Type=exec -p BindPaths=/srv/data:/mnt sleep 999");
       assert((await n1.hb("move", GROUP_NAME, "n2", "--timeout", "10s")).code !== 0);

@@ -17,6 +17,7 @@ import type { RunUtility } from "../../../host/system/utility.ts";
 import {
   type ClusterConfig,
   type Disk,
+  isMountedTwice,
   isWitness,
   managerOfDisk,
   type Millis,
@@ -148,6 +149,8 @@ export class DiskWatch {
     for (const disk of disks.toSorted((a, b) => b.path.length - a.path.length)) {
       const { path, unit } = disk;
       if (sharingOf(disk, this.peers()) === "own") continue;
+      // Otherwise the peer's stale mount would be the only one, and the service would move there.
+      if (this.peers().some((one) => isMountedTwice(disk, one))) continue;
       if (disk.atStop === "unmounted") tried.add(path);
       if (unit === null || managerOfDisk(disk, all) !== null) continue;
       if (await isNeeded(unit, [], this.run)) continue;

@@ -3,7 +3,8 @@
  * `model/state/disk.ts` defines the terms.
  *
  * Invariant: no start mounts an unmanaged disk while another node may have it mounted. A stop of
- * hb leaves the host running, so only a report or a fencing shows that a node has released it.
+ * hb leaves the host running, so only a report or a fencing shows that a node has released it. A
+ * restart in place needs neither, because hb has started the resource nowhere else.
  *
  * A plan may rely on a stop to unmount the disk. The report changes with that stop whether it does
  * or not, so the start is planned again.
@@ -39,7 +40,6 @@ export function diskConflictOf(
 ): ClusterDecisionReason | null {
   const { resource, path } = disk;
   if (isActiveFailedOrChanging(resourceStatusOn(node, { id: resource }))) return null;
-  // Before a restart in place, hb has started the resource nowhere else, so silence is no suspicion.
   const isRestart = lastActiveNodeOfResource(resource, state) === node.name;
   const others = state.nodes.filter((other) =>
     other !== node && !isOff(other, state) &&
