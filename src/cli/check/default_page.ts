@@ -3,7 +3,7 @@ import { shellCommand } from "../../base/mod.ts";
 import { configuredVipAddresses } from "../../config/mod.ts";
 import { type ClusterConfig, type NodeName, serviceKindOf } from "../../model/mod.ts";
 import type { CliIo } from "../io.ts";
-import { MAX_NAMES, mayBePlaceholder, readServerNames } from "../setup/check_trial.ts";
+import { aliasOf, MAX_NAMES, mayBePlaceholder, readServerNames } from "../setup/check_trial.ts";
 import { probeHttp, probeHttps } from "../setup/probes.ts";
 import { healthCheckEndpointOnVirtualIp } from "../setup/services.ts";
 import { RootShellHost } from "../ssh/host.ts";
@@ -35,14 +35,17 @@ export async function adviseOnDefaultPages(
     const names = await readServerNames(host, compare);
     if (names.length > MAX_NAMES || names.every((one) => tested.includes(one))) continue;
     const usual = await request();
-    if (usual === null || !mayBePlaceholder(usual)) continue;
-    const responses = await Promise.all(names.map((name) => request(name)));
+    if (usual === null || !mayBePlaceholder(usual, names)) continue;
+    const sites = await Promise.all(names.map(async (name) => {
+      const response = await request(name);
+      const [moved] = aliasOf(response ?? {});
+      return moved ? { name: moved, response: await request(moved) } : { name, response };
+    }));
     // The default server is then one of the user's sites.
-    if (responses.some((one) => one?.page === usual.page)) continue;
-    const name = names.find((one, at) =>
-      !tested.includes(one) && responses[at]?.passed && !responses[at].redirectsToHttps &&
-      !responses[at].isAlias
-    );
+    if (sites.some(({ response }) => response?.page === usual.page)) continue;
+    const name = sites.find(({ name, response }) =>
+      !tested.includes(name) && response?.passed && !response.redirectsToHttps
+    )?.name;
     if (name === undefined) continue;
     lines.push(
       `The check of ${id} requests the default page, so it passes if ${name} fails. If that is ` +

@@ -39,7 +39,7 @@ export interface TrialSite {
  */
 type Outcome = "served" | "redirected" | "rejected" | "unanswered" | "faulty";
 
-type Response = Pick<HttpProbeResult, "page" | "status" | "isAlias">;
+type Response = Pick<HttpProbeResult, "page" | "status" | "target">;
 
 /** The response is that of the node with the lowest status. */
 export interface Trial extends Response {
@@ -64,8 +64,8 @@ export async function tryChecks(site: TrialSite): Promise<readonly Trial[]> {
   const [host] = site.hosts;
   if (host === undefined || usual?.outcome === "faulty") return bare;
   const isServed = usual?.outcome === "served";
-  if (isServed && !mayBePlaceholder(usual)) return bare;
   const names = await readServerNames(host, site.files);
+  if (isServed && !mayBePlaceholder(usual, names)) return bare;
   // A name that hb does not try may be the default server's.
   if (isServed && names.length > MAX_NAMES) return bare;
   // A retired site gets an error.
@@ -78,13 +78,16 @@ export async function tryChecks(site: TrialSite): Promise<readonly Trial[]> {
     isFilePage(usual?.page) && isUsualTlsPort(port) && port !== usual?.check.port
   );
   const named: Trial[] = [];
-  for (const name of names.slice(0, MAX_NAMES)) {
+  const pending = new Set(names.slice(0, MAX_NAMES));
+  for (const name of pending) {
     let trials = await tryName(site, name, isSite);
     if (trials.some(isUsual)) {
       trials = await tryName({ ...site, ports: otherPorts }, name, isSite);
       if (!trials.some((one) => one.outcome === "served" && !isUsual(one))) return bare;
     }
     named.push(...trials);
+    // A wildcard or a ServerAlias may serve the name to which this one redirects.
+    if (names.includes(name)) { for (const one of trials.flatMap(aliasOf)) pending.add(one); }
     if (!isServed && named.some((one) => rankOf(one) === 0)) break;
   }
   return [...named, ...bare];
@@ -95,15 +98,26 @@ const isFilePage = (page: string = ""): boolean => /last-modified/i.test(page);
 
 const isMissing = (status: number): boolean => status >= 400 && status !== UNAUTHORIZED;
 
+/** Returns the name to which this one has moved. A temporary redirect may lead to a login. */
+export const aliasOf = ({ status, target }: Response): readonly string[] =>
+  target !== undefined && (status === 301 || status === 308) ? [target] : [];
+
 /** Any other response may come from an application, which the check must not lose. */
-export const mayBePlaceholder = ({ page, status = 0, isAlias = false }: Response): boolean =>
-  isFilePage(page) || isMissing(status) || isAlias;
+export function mayBePlaceholder(response: Response, names: readonly string[]): boolean {
+  const { page, status = 0, target = "" } = response;
+  return isFilePage(page) || isMissing(status) || aliasOf(response).length > 0 ||
+    names.includes(target);
+}
 
 /** A name's page is strongest, then its redirect. An alias or a missing page tests no site. */
-function rankOf({ outcome, status = 0, isAlias, check }: Trial): number {
+function rankOf({ outcome, status = 0, target, check }: Trial): number {
   if (outcome !== "served") return outcome === "redirected" ? 4 : outcome === "rejected" ? 5 : NaN;
   if (check.page?.host === undefined) return 2;
-  return isMissing(status) || isAlias ? 3 : status >= 300 && status < 400 ? 1 : 0;
+  return isMissing(status) || aliasOf({ status, target }).length > 0
+    ? 3
+    : status >= 300 && status < 400
+    ? 1
+    : 0;
 }
 
 export const strongestOf = (trials: readonly Trial[]): Trial | undefined =>
@@ -174,9 +188,9 @@ async function tryCheck(site: TrialSite, check: RequestedCheck): Promise<Trial> 
     response?.status === undefined ? [] : { host, status: response.status }
   );
   const { doubt, ...expected } = await expectationFrom(seen, site.files);
-  const { page, status, isAlias } =
+  const { page, status, target } =
     responses.toSorted((one, other) => (one.status ?? 0) - (other.status ?? 0))[0] ?? {};
-  return { check: { ...check, ...expected }, outcome, text, doubt, page, status, isAlias };
+  return { check: { ...check, ...expected }, outcome, text, doubt, page, status, target };
 }
 
 function outcomeOf({ passed, redirectsToHttps, isLate, status }: HttpProbeResult): Outcome {

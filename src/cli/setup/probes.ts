@@ -48,8 +48,8 @@ export interface HttpProbeResult {
   readonly passed: boolean;
   readonly result: string;
   readonly redirectsToHttps: boolean;
-  /** The name redirects permanently to another one. */
-  readonly isAlias?: boolean;
+  /** The other host name to which it redirects. */
+  readonly target?: string;
 }
 
 /**
@@ -128,8 +128,7 @@ function resultOf(response: string, check: HttpRequest, seconds: number): HttpPr
   const target = nameIn(/^location: *(\S+)/im.exec(response)?.[1]);
   return {
     status,
-    isAlias: [301, 308].includes(status) && target !== undefined &&
-      target !== (check.host ?? nameIn(check.http)),
+    target: target === (check.host ?? nameIn(check.http)) ? undefined : target,
     page: [status, ...response.match(/^(etag|content-length|last-modified):.*/gim) ?? []].join(),
     isLate: false,
     passed: status === TOO_MANY_REQUESTS || (check.status?.includes(status) ?? status < 400),

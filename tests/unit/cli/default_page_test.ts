@@ -26,7 +26,9 @@ const CASES: readonly (readonly [string, string | undefined, string?, string?])[
   ["blog.test", "blog.test", ALIAS],
   ["blog.test", "blog.test", FILE, "302\nLocation: http://login.test/"],
   ["blog.test", "blog.test", FILE, "301\nLocation: http://blog.test/home/"],
-  ["blog.test", undefined, FILE, ALIAS],
+  ["blog.test", "blog.test", "302\nLocation: http://blog.test/"],
+  ["blog.test", "www.blog.test", FILE, "301\nLocation: http://www.blog.test/"],
+  ["blog.test", undefined, FILE, "301\nLocation: http://shop.test/"],
   ["blog.test", undefined, APPLICATION, ALIAS],
   ["blog.test", undefined, APPLICATION, FILE],
   ["blog.test", undefined, "302\nLocation: /login", FILE],
@@ -34,6 +36,7 @@ const CASES: readonly (readonly [string, string | undefined, string?, string?])[
 
 function reply([names, , usual = FILE, other = APPLICATION]: typeof CASES[0], command: string) {
   if (command.includes("server_?name")) return `server_name ${names};`;
+  if (command.includes("Host: www.")) return `HTTP/1.1 ${APPLICATION}`;
   const isOther = /Host: (?!shop)\w+\.test/.test(command);
   return command.includes("/dev/tcp") ? `HTTP/1.1 ${isOther ? other : usual}` : "";
 }
