@@ -87,7 +87,7 @@ export async function tryChecks(site: TrialSite): Promise<readonly Trial[]> {
     }
     named.push(...trials);
     // A wildcard or a ServerAlias may serve the name to which this one redirects.
-    if (names.includes(name)) { for (const one of trials.flatMap(aliasOf)) pending.add(one); }
+    if (names.includes(name)) trials.flatMap(aliasOf).forEach((one) => pending.add(one));
     if (!isServed && named.some((one) => rankOf(one) === 0)) break;
   }
   return [...named, ...bare];
@@ -113,11 +113,8 @@ export function mayBePlaceholder(response: Response, names: readonly string[]): 
 function rankOf({ outcome, status = 0, target, check }: Trial): number {
   if (outcome !== "served") return outcome === "redirected" ? 4 : outcome === "rejected" ? 5 : NaN;
   if (check.page?.host === undefined) return 2;
-  return isMissing(status) || aliasOf({ status, target }).length > 0
-    ? 3
-    : status >= 300 && status < 400
-    ? 1
-    : 0;
+  if (isMissing(status) || aliasOf({ status, target }).length > 0) return 3;
+  return status >= 300 && status < 400 ? 1 : 0;
 }
 
 export const strongestOf = (trials: readonly Trial[]): Trial | undefined =>

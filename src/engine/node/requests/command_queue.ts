@@ -94,10 +94,7 @@ interface Waiting {
   readonly command: Command;
   readonly needs: RequiredCommandConfirmations;
   readonly arrived: Instant;
-  /**
-   * The ID of the check that this command waits for, or null if there is none. In that check, every
-   * node tests whether it could start the resources.
-   */
+  /** The readiness verification that this command waits for, or null. */
   readonly verification: ReadinessRequest | null;
 }
 
