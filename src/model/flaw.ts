@@ -102,6 +102,15 @@ const TABLE = {
       `port ${detail} of ${id} is open on ${better} but closed on ${node}`,
     remedy: (_, node) => `open the port on ${node} and wait until hb status no longer warns`,
   },
+  pageFails: {
+    health: 4,
+    isHint: true,
+    warns: true,
+    refuses: true,
+    text: (id, node, { detail, better }) =>
+      `the page of ${id} works on ${better} but fails on ${node} (${detail})`,
+    remedy: fixCause,
+  },
   // A service whose check fails moves only to a node above this row, so it tries each node once.
   checkFailing: { health: 5, warns: true, ...FAILING },
   // The evidence does not justify a move, or no other instance of the clone has proved better.

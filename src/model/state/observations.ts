@@ -1,6 +1,6 @@
 /**
  * Observations: facts about a host that matter only in comparison with the other nodes, namely its
- * ports, its firewall, its files and its disks. The planner reads only the disks.
+ * ports, its firewall, its files, its sites' pages and its disks. The planner reads only the disks.
  */
 import * as v from "valibot";
 import type { NodeName, ResourceId } from "../names.ts";
@@ -90,6 +90,14 @@ const WIDE_PREFIX = v.object({
 });
 export interface WidePrefix extends Infer<typeof WIDE_PREFIX> {}
 
+const PAGE_TRIAL = v.object({
+  resource: brandedNameSchema<ResourceId>(),
+  /** Null if the check passes. */
+  failure: v.nullable(LENGTH_LIMITED_TEXT_SCHEMA),
+});
+/** The result of an address's HTTP check on loopback. */
+export interface PageTrial extends Infer<typeof PAGE_TRIAL> {}
+
 export const OBSERVATIONS_SCHEMA = v.object({
   ports: v.array(SERVICE_PORT),
   /** A port is omitted if its state is unknown. */
@@ -108,6 +116,8 @@ export const OBSERVATIONS_SCHEMA = v.object({
   absentPaths: v.optional(v.array(LENGTH_LIMITED_TEXT_SCHEMA)),
   /** Absent if empty. */
   widePrefixes: v.optional(v.array(WIDE_PREFIX)),
+  /** A page is omitted if its state is unknown. Absent if empty. */
+  pages: v.optional(v.array(PAGE_TRIAL)),
   /** Absent if they are unknown, or if no resource can mount one. */
   disks: v.optional(v.array(DISK_SCHEMA)),
   /** Describes each limit or error that left the observations incomplete. */

@@ -1,6 +1,7 @@
 /**
- * Gathers the facts for this node's observations: its listening sockets, its firewall, its
- * files and the requirements that it lacks. Each has its own task, so that a hung mount or firewalld delays nothing else.
+ * Gathers the facts for this node's observations: its listening sockets, its firewall, its files,
+ * its sites' pages and the requirements that it lacks. Each has its own task, so that a hung mount
+ * or firewalld delays nothing else.
  */
 import { getOrInsertComputed, ok, refuse } from "../../../base/mod.ts";
 import { findWidePrefixes, type InterfaceFacts, type Requirement } from "../../../config/mod.ts";
@@ -36,12 +37,14 @@ import { ListenerScanner } from "./listeners.ts";
 import { LoadWatch } from "./load_watch.ts";
 import { findMissingRequirements } from "./requirements.ts";
 import { fileScanner } from "./scanner.ts";
+import { requestSitePages, sitesAmong } from "./site_pages.ts";
 
 const INTERVAL: Millis = 10_000;
 /** The delay before the scan that confirms a new socket. */
 const RECHECK: Millis = 2000;
 /** Longer than a command waits for a verification, so that it never takes old sockets for new. */
 const REFRESH_LIMIT: Millis = 5000;
+const PAGE_INTERVAL: Millis = 5000;
 const FILE_INTERVAL: Millis = 60_000;
 /** The pause after a slow pass over the files is this many times as long as its cost. */
 const FILE_BACKOFF = 20;
@@ -90,6 +93,11 @@ export class HostObserver {
     (isCancelled) => this.#testRequirements(isCancelled),
     "the check of required files",
     () => this.#update({ missing: refuse(BUG) }),
+  );
+  readonly #pageTask = new PeriodicTask(
+    (isCancelled) => this.#requestPages(isCancelled),
+    "the check of the sites' pages",
+    () => this.#update({ pages: [] }),
   );
 
   constructor(
@@ -140,10 +148,12 @@ export class HostObserver {
     this.#isClosed = true;
     for (const task of [this.#listenerTask, this.#firewallTask, this.#fileTask]) task.close();
     this.#requirementTask.close();
+    this.#pageTask.close();
   }
 
   #configure(resources: readonly ResourceConfig[]): void {
     this.#resources = resources;
+    this.#pageTask.runNow();
     const hasUnits = resources.some(({ agent }) => agent.class === "systemd") &&
       hasSystemd();
     this.#listeners = hasUnits ? new ListenerScanner(resources, run) : null;
@@ -170,6 +180,13 @@ export class HostObserver {
       );
       this.#update({ listeners: listeners ?? refuse(BUG) });
     });
+  }
+
+  async #requestPages(isCancelled: () => boolean): Promise<Millis> {
+    const sites = sitesAmong(this.#resources);
+    const pages = await requestSitePages(sites);
+    if (!isCancelled() && (sites.length > 0 || this.#facts.pages?.length)) this.#update({ pages });
+    return sites.length > 0 ? PAGE_INTERVAL : Infinity;
   }
 
   async #readFirewall(): Promise<Millis> {

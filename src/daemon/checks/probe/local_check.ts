@@ -93,7 +93,7 @@ function withCertificate(
     : { ...result, detail: `${result.detail}; certificate expiry unknown: ${reading.problem}` };
 }
 
-const loopbackFor = (address: string): string => address.includes(":") ? "::1" : "127.0.0.1";
+export const loopbackFor = (address: string): string => address.includes(":") ? "::1" : "127.0.0.1";
 
 const bytesOf = (address: string): FfiByteBuffer =>
   address.includes(":") && parseIpv6(address) || ipv4Bytes(parseIpv4(address) ?? 0);

@@ -59,6 +59,14 @@ export function flawsAmong(
     ...missedDeployments.map(({ resource, other, isPending }): Flaw => (
       { kind: isPending ? "deploymentPending" : "deploymentMissed", resource, node, better: other }
     )),
+    ...(all.get(node)?.pages ?? []).flatMap(({ resource, failure: detail }): Flaw | [] => {
+      const [better] = [...all].find(([, { pages = [] }]) =>
+        pages.some((one) =>
+          one.resource === resource && one.failure === null
+        )
+      ) ?? [];
+      return detail !== null && better ? { kind: "pageFails", resource, node, detail, better } : [];
+    }),
   ];
 }
 

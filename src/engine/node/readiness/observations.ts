@@ -1,8 +1,8 @@
 /**
  * Builds this node's observations from the facts of its host and the observations of its peers.
  *
- * An occupied port, a closed port and a missed deployment become flaws of the node. None excludes
- * it, because a degraded service is better than none.
+ * An occupied or closed port, a failing page and a missed deployment become flaws of the node. None
+ * excludes it, because a degraded service is better than none.
  */
 import { getOrInsertComputed, ok } from "../../../base/mod.ts";
 import { ipAddressesAddedByResource } from "../../../config/mod.ts";
@@ -39,6 +39,7 @@ import {
 } from "./host_facts.ts";
 import { type Generations, JoinScans } from "./join_scans.ts";
 import { explainOccupiedPort, isWildcard, portsInUse, zoneThatCloses } from "./ports.ts";
+import { SitePages } from "./site_pages.ts";
 
 const MAX_PORTS = 64;
 const MAX_GAPS = 8;
@@ -74,6 +75,7 @@ export class ObservationTracker {
   readonly #served = new Set<ResourceId>();
   readonly #files = new FileComparison();
   readonly #namedFiles = new FileComparison();
+  readonly #pages = new SitePages();
   readonly #joinScans = new JoinScans();
   readonly #virtualIps = new Map<ResourceId, readonly VirtualIp[]>();
   readonly #seen = new Map<NodeName, Observations | undefined>();
@@ -230,6 +232,8 @@ export class ObservationTracker {
         .filter(({ resource }) => resource === undefined || mayRun(resource)),
       ({ comparedPath = "" }) => obsoletePaths.has(comparedPath) ? "obsolete" : "needed",
     );
+    const pages = this.#pages.update(this.#host.pages ?? [], config, resources)
+      .filter(({ resource, failure }) => failure === null || mayRun(resource));
     const isTruncated = Math.max(ports.length, firewall.length) > MAX_PORTS;
     this.#publish({
       ports: ports.slice(0, MAX_PORTS),
@@ -240,6 +244,7 @@ export class ObservationTracker {
         { scannedAfter: this.#joinScans.before(this.#host.scanRequest ?? 0) },
       ...widePrefixes.length > 0 && { widePrefixes: widePrefixes.slice(0, MAX_GAPS) },
       ...absentPaths.length > 0 && { absentPaths },
+      ...pages.length > 0 && { pages },
       ...disks && { disks },
       missing: needed.map(({ message }) => message),
       gaps: [
