@@ -167,7 +167,8 @@ export async function readEntries(
     `-printf '\\0%p\\0%y\\0%m\\0' ${owner} -printf '\\0%s\\0%T@\\0%l\\0%Z\\0'`;
   // A missing file or label is no error.
   const script = `exec 3>&1; ! { ${find} 2>&1 >&3; [ $? -le 1 ] || echo find was killed; } |
-grep -v -e "^find: '" -e '^find: getfilecon' >&2`;
+grep -Ev -e '^find: getfilecon' \\
+  -e "': (No such file or directory|Not a directory|Too many levels of symbolic links)$" >&2`;
   const fields = await readFields(
     host,
     forEachPath([...new Set(paths)], shellCommand(["sh", "-c", script, "sh"])),

@@ -1,5 +1,5 @@
 /** Runs the scripts of `hb deploy` in a real shell. Each node's files are in its own directory. */
-import { assert, assertEquals, assertMatch, assertNotMatch } from "@std/assert";
+import { assert, assertEquals, assertMatch, assertNotMatch, assertRejects } from "@std/assert";
 import { ok, refuse } from "../../../src/base/mod.ts";
 import { isProtected } from "../../../src/cli/deploy/contents.ts";
 import { readEntries, withParents } from "../../../src/cli/deploy/file_tree.ts";
@@ -661,6 +661,16 @@ test("reads a file in bulk only if no other user can redirect its path", async (
   assertEquals(protectedIf(/^$/), [true, false, true]);
   assertEquals(protectedIf(/\/f$/), [true, false, false]);
   assertEquals(protectedIf(/\/n1$/), [false, false, false]);
+});
+
+test("takes only a missing file for missing, and no other error of its path", async (c) => {
+  await c.on("n1", "ln -s loop conf/loop");
+  const run = (script: string, input?: unknown) => shell(c.root, script, String(input ?? ""));
+  const host = new RootShellHost(views.n1, { run, close: () => Promise.resolve() });
+  const read = (...names: string[]) =>
+    readEntries(host, names.map((name) => `${c.root}/n1/conf/${name}`));
+  assertEquals((await read("gone", "main/below", "loop/below")).size, 0);
+  await assertRejects(() => read("x".repeat(300)), Error, "File name too long");
 });
 
 test("passes over a compared path that this node lacks, or that all nodes lack", async (c) => {
