@@ -75,7 +75,7 @@ export async function tryChecks(site: TrialSite): Promise<readonly Trial[]> {
     isServed && outcome === "served" && page === usual.page;
   // A site that has only HTTPS gets the packaged page on the HTTP port.
   const otherPorts = site.ports.filter((port) =>
-    isFilePage(usual?.page) && isUsualTlsPort(port) && port !== usual?.check.port
+    isFixedPage(usual?.page) && isUsualTlsPort(port) && port !== usual?.check.port
   );
   const named: Trial[] = [];
   const pending = new Set(names.slice(0, MAX_NAMES));
@@ -93,8 +93,9 @@ export async function tryChecks(site: TrialSite): Promise<readonly Trial[]> {
   return [...named, ...bare];
 }
 
-/** A packaged default page is a file. */
-const isFilePage = (page: string = ""): boolean => /last-modified/i.test(page);
+/** A packaged default page is a file, and nginx's `return` sends its text with the default type. */
+const isFixedPage = (page: string = ""): boolean =>
+  /last-modified|content-type: *(text\/plain|application\/octet-stream)/i.test(page);
 
 const isMissing = (status: number): boolean => status >= 400 && status !== UNAUTHORIZED;
 
@@ -105,7 +106,7 @@ export const aliasOf = ({ status, target }: Response): readonly string[] =>
 /** Any other response may come from an application, which the check must not lose. */
 export function mayBePlaceholder(response: Response, names: readonly string[]): boolean {
   const { page, status = 0, target = "" } = response;
-  return isFilePage(page) || isMissing(status) || aliasOf(response).length > 0 ||
+  return isFixedPage(page) || isMissing(status) || aliasOf(response).length > 0 ||
     names.includes(target);
 }
 

@@ -115,6 +115,7 @@ export async function probeHttps(
 }
 
 const TOO_MANY_REQUESTS = 429;
+const PAGE_HEADERS = /^(etag|content-length|content-type|last-modified):.*/gim;
 
 function resultOf(response: string, check: HttpRequest, seconds: number): HttpProbeResult {
   const status = Number(/^HTTP\/\S+ ([2-5]\d\d)/m.exec(response)?.[1]);
@@ -129,7 +130,7 @@ function resultOf(response: string, check: HttpRequest, seconds: number): HttpPr
   return {
     status,
     target: target === (check.host ?? nameIn(check.http)) ? undefined : target,
-    page: [status, ...response.match(/^(etag|content-length|last-modified):.*/gim) ?? []].join(),
+    page: [status, ...response.match(PAGE_HEADERS) ?? []].join(),
     isLate: false,
     passed: status === TOO_MANY_REQUESTS || (check.status?.includes(status) ?? status < 400),
     result: `status ${status}`,

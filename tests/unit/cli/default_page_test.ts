@@ -24,6 +24,8 @@ const CASES: readonly (readonly [string, string | undefined, string?, string?])[
   ["blog.test shop.test", undefined],
   [`${MANY} shop.test`, undefined],
   ["blog.test", "blog.test", ALIAS],
+  ["blog.test", "blog.test", "200\nContent-Type: application/octet-stream"],
+  ["blog.test", undefined, "200\nContent-Type: text/html"],
   ["blog.test", "blog.test", FILE, "302\nLocation: http://login.test/"],
   ["blog.test", "blog.test", FILE, "301\nLocation: http://blog.test/home/"],
   ["blog.test", "blog.test", "302\nLocation: http://blog.test/"],
