@@ -32,10 +32,11 @@ export async function adviseOnDefaultPages(
     const server = { ...endpoint, host: endpoint.host.includes(":") ? "::1" : "127.0.0.1" };
     const probe = protocol === "https:" ? probeHttps : probeHttp;
     const request = (name?: string) => probe(host, server, { ...check, host: name }, SECONDS);
-    const names = await readServerNames(host, compare);
+    const configured = await readServerNames(host, compare, endpoint.host);
+    const { names } = configured;
     if (names.length > MAX_NAMES || names.every((one) => tested.includes(one))) continue;
     const usual = await request();
-    if (usual === null || !mayBePlaceholder(usual, names)) continue;
+    if (usual === null || !mayBePlaceholder(usual, configured)) continue;
     const sites = await Promise.all(names.map(async (name) => {
       const response = await request(name);
       const [moved] = aliasOf(response ?? {});

@@ -64,8 +64,9 @@ export async function tryChecks(site: TrialSite): Promise<readonly Trial[]> {
   const [host] = site.hosts;
   if (host === undefined || usual?.outcome === "faulty") return bare;
   const isServed = usual?.outcome === "served";
-  const names = await readServerNames(host, site.files);
-  if (isServed && !mayBePlaceholder(usual, names)) return bare;
+  const configured = await readServerNames(host, site.files, site.vip);
+  if (isServed && !mayBePlaceholder(usual, configured)) return bare;
+  const { names } = configured;
   // A name that hb does not try may be the default server's.
   if (isServed && names.length > MAX_NAMES) return bare;
   // A retired site gets an error.
@@ -104,8 +105,9 @@ export const aliasOf = ({ status, target }: Response): readonly string[] =>
   target !== undefined && (status === 301 || status === 308) ? [target] : [];
 
 /** Any other response may come from an application, which the check must not lose. */
-export function mayBePlaceholder(response: Response, names: readonly string[]): boolean {
+export function mayBePlaceholder(response: Response, { names, hasAddress }: ServerNames): boolean {
   const { page, status = 0, target = "" } = response;
+  if (hasAddress && status < 300) return false;
   return isFixedPage(page) || isMissing(status) || aliasOf(response).length > 0 ||
     names.includes(target);
 }
@@ -147,20 +149,28 @@ async function tryName(
   return trials;
 }
 
-/** The names may include those of unused files, so a caller must try them. */
+interface ServerNames {
+  /** They may include those of unused files, so a caller must try them. */
+  readonly names: readonly string[];
+  /** The virtual IP itself is the name of a site. */
+  readonly hasAddress: boolean;
+}
+
 export async function readServerNames(
   host: RootShellHost,
   files: readonly string[],
-): Promise<readonly string[]> {
-  if (files.length === 0) return [];
+  vip: string,
+): Promise<ServerNames> {
+  if (files.length === 0) return { names: [], hasAddress: false };
   const { stdout: lines } = await host.shell.run(
     "timeout 20 grep -RhsIi -D skip --exclude-dir='*-available' -E 'server_?name' " +
       shellCommand(files),
   );
-  const names = [...lines.replaceAll(/#.*/g, "").matchAll(/\bserver_?name[ \t]+([^;\n]+)/gi)]
-    .flatMap(([, list = ""]) => list.toLowerCase().split(/\s+/))
+  const words = [...lines.replaceAll(/#.*/g, "").matchAll(/\bserver_?name[ \t]+([^;\n]+)/gi)]
+    .flatMap(([, list = ""]) => list.toLowerCase().split(/\s+/));
+  const names = [...new Set(words)]
     .filter((name) => /^([a-z\d-]+\.)+[a-z]+$/.test(name) && URL.canParse(`http://${name}`));
-  return [...new Set(names)];
+  return { names, hasAddress: words.includes(vip) || words.includes(`[${vip}]`) };
 }
 
 async function tryCheck(site: TrialSite, check: RequestedCheck): Promise<Trial> {

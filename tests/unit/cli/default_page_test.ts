@@ -23,6 +23,8 @@ const CASES: readonly (readonly [string, string | undefined, string?, string?])[
   ["shop.test blog.test", undefined],
   ["blog.test shop.test", undefined],
   [`${MANY} shop.test`, undefined],
+  ["blog.test 192.168.1.100", undefined],
+  ["blog.test 192.168.1.100", "blog.test", ALIAS],
   ["blog.test", "blog.test", ALIAS],
   ["blog.test", "blog.test", "200\nContent-Type: application/octet-stream"],
   ["blog.test", undefined, "200\nContent-Type: text/html"],
