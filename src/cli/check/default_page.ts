@@ -42,9 +42,13 @@ export async function adviseOnDefaultPages(
       const [moved] = aliasOf(response ?? {});
       return moved ? { name: moved, response: await request(moved) } : { name, response };
     }));
-    // The default server is then one of the user's sites.
-    if (sites.some(({ response }) => response?.page === usual.page)) continue;
-    const name = sites.find(({ name, response }) =>
+    const { same = [], other = [] } = Object.groupBy(
+      sites,
+      ({ response }) => response?.page === usual.page ? "same" : "other",
+    );
+    // The default server is then one of the user's sites. A redirect may lead to another server.
+    if (same.some(({ name }) => names.includes(name))) continue;
+    const name = other.find(({ name, response }) =>
       !tested.includes(name) && response?.passed && !response.redirectsToHttps
     )?.name;
     if (name === undefined) continue;

@@ -76,13 +76,15 @@ export async function tryChecks(site: TrialSite): Promise<readonly Trial[]> {
     isServed && outcome === "served" && page === usual.page;
   // A site that has only HTTPS gets the packaged page on the HTTP port.
   const otherPorts = site.ports.filter((port) =>
-    isFixedPage(usual?.page) && isUsualTlsPort(port) && port !== usual?.check.port
+    isFixedPage(usual?.page, configured) && isUsualTlsPort(port) && port !== usual?.check.port
   );
   const named: Trial[] = [];
   const pending = new Set(names.slice(0, MAX_NAMES));
   for (const name of pending) {
     let trials = await tryName(site, name, isSite);
     if (trials.some(isUsual)) {
+      // The target of a redirect may be on another server.
+      if (!names.includes(name)) continue;
       trials = await tryName({ ...site, ports: otherPorts }, name, isSite);
       if (!trials.some((one) => one.outcome === "served" && !isUsual(one))) return bare;
     }
@@ -95,8 +97,9 @@ export async function tryChecks(site: TrialSite): Promise<readonly Trial[]> {
 }
 
 /** A packaged default page is a file, and nginx's `return` sends its text with the default type. */
-const isFixedPage = (page: string = ""): boolean =>
-  /last-modified|content-type: *(text\/plain|application\/octet-stream)/i.test(page);
+const isFixedPage = (page: string = "", { hasReturn }: ServerNames): boolean =>
+  /last-modified/i.test(page) ||
+  (hasReturn && /^200,.*content-type: *(text\/plain|application\/octet-stream)/i.test(page));
 
 const isMissing = (status: number): boolean => status >= 400 && status !== UNAUTHORIZED;
 
@@ -105,11 +108,11 @@ export const aliasOf = ({ status, target }: Response): readonly string[] =>
   target !== undefined && (status === 301 || status === 308) ? [target] : [];
 
 /** Any other response may come from an application, which the check must not lose. */
-export function mayBePlaceholder(response: Response, { names, hasAddress }: ServerNames): boolean {
+export function mayBePlaceholder(response: Response, configured: ServerNames): boolean {
   const { page, status = 0, target = "" } = response;
-  if (hasAddress && status < 300) return false;
-  return isFixedPage(page) || isMissing(status) || aliasOf(response).length > 0 ||
-    names.includes(target);
+  if (configured.hasAddress && status < 300) return false;
+  return isFixedPage(page, configured) || isMissing(status) || aliasOf(response).length > 0 ||
+    configured.names.includes(target);
 }
 
 /** A name's page is strongest, then its redirect. An alias or a missing page tests no site. */
@@ -154,6 +157,8 @@ interface ServerNames {
   readonly names: readonly string[];
   /** The virtual IP itself is the name of a site. */
   readonly hasAddress: boolean;
+  /** The files have a `return 200`. */
+  readonly hasReturn: boolean;
 }
 
 export async function readServerNames(
@@ -161,16 +166,18 @@ export async function readServerNames(
   files: readonly string[],
   vip: string,
 ): Promise<ServerNames> {
-  if (files.length === 0) return { names: [], hasAddress: false };
+  if (files.length === 0) return { names: [], hasAddress: false, hasReturn: false };
   const { stdout: lines } = await host.shell.run(
-    "timeout 20 grep -RhsIi -D skip --exclude-dir='*-available' -E 'server_?name' " +
+    "timeout 20 grep -RhsIi -D skip --exclude-dir='*-available' -E 'server_?name|return\\s+200' " +
       shellCommand(files),
   );
-  const words = [...lines.replaceAll(/#.*/g, "").matchAll(/\bserver_?name[ \t]+([^;\n]+)/gi)]
+  const text = lines.replaceAll(/#.*/g, "");
+  const words = [...text.matchAll(/\bserver_?name[ \t]+([^;\n]+)/gi)]
     .flatMap(([, list = ""]) => list.toLowerCase().split(/\s+/));
   const names = [...new Set(words)]
     .filter((name) => /^([a-z\d-]+\.)+[a-z]+$/.test(name) && URL.canParse(`http://${name}`));
-  return { names, hasAddress: words.includes(vip) || words.includes(`[${vip}]`) };
+  const hasAddress = words.includes(vip) || words.includes(`[${vip}]`);
+  return { names, hasAddress, hasReturn: /\breturn\s+200\b/.test(text) };
 }
 
 async function tryCheck(site: TrialSite, check: RequestedCheck): Promise<Trial> {
