@@ -21,20 +21,24 @@ export const sitesAmong = (resources: readonly ResourceConfig[]): readonly Resou
     ? resources.filter(({ agent, check }) => isIpAddressAgent(agent) && check?.http !== undefined)
     : [];
 
-/** The active node uses loopback too, so that the nodes' results can be compared. */
+/**
+ * The active node uses loopback too, so that the nodes' results can be compared. The sites may share
+ * a small pool of workers, so they take turns.
+ */
 export async function requestSitePages(
   sites: readonly ResourceConfig[],
 ): Promise<readonly PageTrial[]> {
-  const trials = await Promise.all(sites.map(async (site, index) => {
+  const trials: PageTrial[] = [];
+  for (const [index, site] of sites.entries()) {
     const { id: resource, check } = site;
     const own = ipAddressesAddedByResource(site, index).map(({ address }) => address);
     const redirect = (address: string): string =>
       own.includes(address) ? loopbackFor(address) : address;
     const result = check &&
       await workQueue.run("background", () => runHealthCheckOnce(check, { redirect }));
-    if (!result || result.verdict === "unknown") return [];
+    if (!result || result.verdict === "unknown") continue;
     const detail = truncateWithEllipsis(result.detail, MAX_DETAIL);
-    return [{ resource, failure: result.verdict === "failed" ? detail : null }];
-  }));
-  return trials.flat();
+    trials.push({ resource, failure: result.verdict === "failed" ? detail : null });
+  }
+  return trials;
 }

@@ -14,6 +14,7 @@ import {
   isStartedAndNotStopping,
   type NodeReport,
   type PageTrial,
+  type ResourceConfig,
   type ResourceId,
 } from "../../../model/mod.ts";
 
@@ -37,9 +38,8 @@ export class SitePages {
       const earlier = new Map(this.#streaks.map((one) => [one.resource, one]));
       this.#streaks = trials.map((trial) => {
         const last = earlier.get(trial.resource);
-        return last && (last.failure === null) === (trial.failure === null)
-          ? { ...last, count: last.count + 1 }
-          : { ...trial, count: 1 };
+        const isSame = last && (last.failure === null) === (trial.failure === null);
+        return { ...trial, count: isSame ? last.count + 1 : 1 };
       });
       this.#trials = trials;
     }
@@ -51,27 +51,30 @@ export class SitePages {
   }
 }
 
-/** The address's own check, and a service that is stopped or fails, have their own warnings. */
+/**
+ * The address's own check, and a service that is stopped or fails, have their own warnings. Only a
+ * stateless service works alike on a standby; a replica, for example, rejects writes.
+ */
 function isUnexplained(
   site: ResourceId,
   config: ClusterConfig,
   resources: NodeReport["resources"],
 ): boolean {
-  return resources[site]?.state === "stopped" && servicesOf(site, config).every((id) => {
-    const report = resources[id];
-    return report !== undefined && isStartedAndNotStopping(report) &&
-      (report.check?.state ?? "passing") === "passing";
-  });
+  return resources[site]?.state === "stopped" &&
+    servicesOf(site, config).every(({ id, stateless }) => {
+      const report = resources[id];
+      return stateless && report !== undefined && isStartedAndNotStopping(report) &&
+        (report.check?.state ?? "passing") === "passing";
+    });
 }
 
-const SERVICES = new WeakMap<ClusterConfig, Map<ResourceId, readonly ResourceId[]>>();
+const SERVICES = new WeakMap<ClusterConfig, Map<ResourceId, readonly ResourceConfig[]>>();
 
 /** The site's stateless services, and the resources that move with it. */
-function servicesOf(site: ResourceId, config: ClusterConfig): readonly ResourceId[] {
-  const find = (): readonly ResourceId[] =>
+function servicesOf(site: ResourceId, config: ClusterConfig): readonly ResourceConfig[] {
+  const find = (): readonly ResourceConfig[] =>
     (["primaries", "dependents"] as const)
       .flatMap((side) => colocatedUnits(config, [site], side, ({ score }) => score > 0))
-      .flatMap(({ members }) => members).filter(({ agent }) => !isIpAddressAgent(agent))
-      .map(({ id }) => id);
+      .flatMap(({ members }) => members).filter(({ agent }) => !isIpAddressAgent(agent));
   return getOrInsertComputed(getOrInsertComputed(SERVICES, config, () => new Map()), site, find);
 }

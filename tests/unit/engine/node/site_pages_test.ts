@@ -5,7 +5,7 @@ import { NOTHING_OBSERVED } from "../../../../src/engine/node/mod.ts";
 import { asResourceId } from "../../../../src/model/mod.ts";
 import { hb } from "../../cli/simulated_cluster.ts";
 import { n1, n2 } from "./service_rig.ts";
-import { SitesRig } from "./sites_rig.ts";
+import { SitesRig, USES_NGINX } from "./sites_rig.ts";
 
 const [WORKS, MISSING] = [null, "status 404"];
 const WARNING = /the page of vip2 works on n1 but fails on n2 \(status 404\)/;
@@ -58,4 +58,14 @@ Deno.test("the failures of a stopped server do not count after its start", async
   request(rig, 4, WORKS, MISSING);
   assertMatch(await hb(rig, n1, "online n2"), /^\[0\]/);
   assertEquals(warned(request(rig, 3, WORKS, MISSING)), [false, false, true]);
+});
+
+Deno.test("a site that needs a service with state is not compared", () => {
+  const more = [
+    ...USES_NGINX,
+    '[[resource]]\nname = "db"\nagent = "ocf:heartbeat:Dummy"',
+    '[[clone]]\nname = "copies"\nof = "db"',
+    '[[colocation]]\nresource = "blog"\nwith = "copies"',
+  ];
+  assertMatch(request(new SitesRig({ more }).settled(), 4, WORKS, MISSING).at(-1)!, /^CLUSTER OK/);
 });
