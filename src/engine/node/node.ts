@@ -7,7 +7,6 @@ import type { Coordinator } from "../coordinator/mod.ts";
 import { lastHeartbeatOfAlivePeer } from "../membership/mod.ts";
 import {
   type ClusterState,
-  type Disk,
   EffectQueue,
   type Event,
   type Instant,
@@ -15,6 +14,7 @@ import {
   millisBetween,
   NEVER,
   type NodeName,
+  type PeerDisk,
   type ResourceId,
   type RuntimeSettingsByKey,
 } from "../../model/mod.ts";
@@ -190,8 +190,8 @@ export class Node {
     return localControlOf(this.#parts.executor, this.#parts.runtimeSettings);
   }
 
-  disksOf(node: NodeName): readonly Disk[] {
-    return this.#parts.observations.disksOf(node) ?? [];
+  disksOf(node: NodeName): readonly PeerDisk[] {
+    return this.#parts.observations.peerDisksOf(node);
   }
 
   compareFiles(files: ComparedFiles): ReadonlyMap<NodeName, FileMatch> {

@@ -34,6 +34,11 @@ export const DISK_SCHEMA = v.object({
 });
 export interface Disk extends Infer<typeof DISK_SCHEMA> {}
 
+export interface PeerDisk extends Disk {
+  /** False for the last report of a node that has left, and may have been fenced since. */
+  readonly isCurrent: boolean;
+}
+
 const differ = (one: string | null, other: string | null): boolean =>
   one !== null && other !== null && one !== other;
 

@@ -102,6 +102,22 @@ hostScenario("a disk that a unit requires is never mounted twice", {}, async (ho
       await status(/^CLUSTER WARN: Failover not possible/);
     });
 
+    await step("a stop unmounts the disk although a lost node last had it mounted", async () => {
+      await n1.powerOff();
+      await status(/n1 may still have/, n2);
+      await n2.shell("hb fence confirm n1 --yes");
+      await until("n2 has the disk", EVENTUAL_TIMEOUT_MS, async () => {
+        return (await n2.run("systemctl", "is-active", "nginx")).code === 0;
+      });
+      await n2.shell(`hb stop ${GROUP_NAME} && ! mountpoint /srv/data`);
+      await n1.powerOn();
+      await attach(n1, image);
+      await n2.shell(`hb start ${GROUP_NAME}`);
+      await awaitBothReportActive(hosts, "n2");
+      await n1.hb("cleanup");
+      await move("n1");
+    });
+
     await step("a mount in a private namespace keeps the service on its node", async () => {
       await n1.shell("systemd-run --unit=side -p Type=exec -p BindPaths=/srv/data:/mnt sleep 999");
       assert((await n1.hb("move", GROUP_NAME, "n2", "--timeout", "10s")).code !== 0);

@@ -20,6 +20,7 @@ import {
   type NodeName,
   type NodeReport,
   type Observations,
+  type PeerDisk,
   type ResourceId,
   type ServicePort,
   truncateWithEllipsis,
@@ -118,6 +119,11 @@ export class ObservationTracker {
 
   disksOf(node: NodeName): readonly Disk[] | undefined {
     return this.#of(node)?.disks;
+  }
+
+  peerDisksOf(node: NodeName): readonly PeerDisk[] {
+    const isCurrent = this.#peerReport(node) !== null;
+    return (this.disksOf(node) ?? []).map((disk) => ({ ...disk, isCurrent }));
   }
 
   #of(node: NodeName): Observations | undefined {
