@@ -2,6 +2,7 @@
 import { assert, assertEquals, assertMatch, assertNotMatch } from "@std/assert";
 import { until } from "../../../src/cli/demo/lab/mod.ts";
 import { findUnitPorts } from "../../../src/host/net/listeners.ts";
+import { eventuallyMatches } from "../../support/eventually.ts";
 import { EVENTUAL_TIMEOUT_MS, GROUP_NAME } from "../e2e/scenario.ts";
 import { awaitBothReportActive, hostScenario } from "./host_scenario.ts";
 
@@ -64,12 +65,15 @@ hostScenario(
   "a standby is not ready if its unit lacks what systemd needs",
   {},
   async ({ n1, n2 }) => {
-    const expectWith = async (settings: string, pattern: RegExp): Promise<string> => {
+    const status = async (): Promise<string> => (await n1.hb("status", "--nagios")).output;
+    const change = async (settings: string): Promise<void> => {
       await n2.write(DROP_IN, `[Service]\n${settings}\n`);
       await n2.shell("systemctl daemon-reload; hb cleanup");
-      const { output } = await n1.hb("status", "--nagios");
+    };
+    const expectWith = async (settings: string, pattern: RegExp): Promise<void> => {
+      await change(settings);
+      const output = await status();
       assertMatch(output, pattern, `${settings}: ${output}`);
-      return output;
     };
     await n2.shell("mkdir -p /etc/systemd/system/nginx.service.d");
     await expectWith("User=absent", /n2 would fail to start web-service: the user absent/);
@@ -106,13 +110,14 @@ hostScenario(
     await n1.shell(`hb set resource.web-service.preflight '["nginx", "-t"]'`);
     await n2.shell("cd /etc/nginx; cp nginx.conf new.conf; echo mistyped >>nginx.conf");
     const moved = "ExecStartPre=\nExecStart=\nExecStart=/usr/sbin/nginx -c /etc/nginx/new.conf";
-    const warning = await expectWith(moved, /tests other files than its unit starts/);
-    await n1.shell(
-      `cp /etc/nginx/nginx.conf /etc/nginx/new.conf; ${/Run: (.*?')\. /.exec(warning)?.[1]}`,
-    );
-    await expectWith(moved, /^CLUSTER OK/);
+    // `hb cleanup` waits only a few seconds, and these verifications run two syntax tests.
+    await change(moved);
+    await eventuallyMatches(status, /tests other files than its unit starts/);
+    const [, repair] = /Run: (.*?')\. /.exec(await status()) ?? [];
+    await n1.shell(`cp /etc/nginx/nginx.conf /etc/nginx/new.conf; ${repair}`);
+    await eventuallyMatches(status, /^CLUSTER OK(?!.*tests other files)/);
 
-    await n2.shell("hostname renamed");
-    await expectWith(moved, /Host name changed: n2 is now called renamed/);
+    await n2.shell("hostname renamed; hb cleanup");
+    await eventuallyMatches(status, /Host name changed: n2 is now called renamed/);
   },
 );
