@@ -15,7 +15,7 @@ const ENABLE_INIT_SCRIPT =
 
 /** Leaves the group web with SERVICE_ADDRESS on n1. */
 async function addAndRetireAddresses(lab: BootedLab): Promise<void> {
-  const [n1, n2] = lab.hosts as [BootedHost, BootedHost];
+  const [n1, ...standbys] = lab.hosts as [BootedHost, ...BootedHost[]];
   const [first, successor, spare] = [labAddress(102), labAddress(103), labAddress(104)];
   const page = async (address: string, name: string = address): Promise<string> =>
     (await lab.runOnClient(`curl -fs --noproxy '*' -m 2 -H Host:${name} http://${address}/`))
@@ -30,16 +30,16 @@ async function addAndRetireAddresses(lab: BootedLab): Promise<void> {
     ),
   );
 
-  console.log("a site that fails only on a standby is a warning, and refuses a move");
+  console.log("a site that fails only on the standbys is a warning, and refuses a move");
   await n1.shell(`hb service add --vip ${first} --service nginx --stateless --name blog \
     --url http://blog.test/ --yes && hb service add --vip ${successor} --name blog --yes`);
   await n1.shell("hb move blog n1 && hb clear blog");
-  await n2.shell("mv /srv/blog /srv/gone");
-  const warning = /page of blog-vip2? works on n\d but fails on n2 \(.*404/;
+  for (const host of standbys) await host.shell("mv /srv/blog /srv/gone");
+  const warning = /page of blog-vip2? works on n1 but fails on n[23] \(.*404/;
   const isWarned = async (): Promise<boolean> => warning.test(await n1.shell("hb status; true"));
   await until("the status warns", EVENTUAL_TIMEOUT_MS, isWarned);
   assertMatch(await n1.shell("! hb move blog n2 2>&1"), warning);
-  await n2.shell("mv /srv/gone /srv/blog");
+  for (const host of standbys) await host.shell("mv /srv/gone /srv/blog");
   await until("the warning ends", EVENTUAL_TIMEOUT_MS, async () => !await isWarned());
 
   console.log("a site's fault moves both of its addresses, and no other");
