@@ -56,6 +56,9 @@ command = ["${command}"]
 random_delay = "500ms"
 `;
 
+/** Otherwise the service would wait for an administrator after most faults. */
+const ACCEPT_TIMEOUTS = "[fencing]\nenabled = false\n";
+
 const dependency = (first: string, then: string): string =>
   `[[order]]
 first = "${first}"
@@ -80,7 +83,7 @@ export function workloadConfig(
     keepalive: "400ms",
     deadtime: `${DEADTIME}ms`,
     initdead: `${2 * DEADTIME}ms`,
-    more: shape.fencing ? fencingTables(fenceCommand) : "",
+    more: shape.fencing ? fencingTables(fenceCommand) : ACCEPT_TIMEOUTS,
     defaults: 'monitor = "3s"',
     groups: [],
   });
