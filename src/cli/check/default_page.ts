@@ -3,7 +3,15 @@ import { shellCommand } from "../../base/mod.ts";
 import { configuredVipAddresses } from "../../config/mod.ts";
 import { type ClusterConfig, type NodeName, serviceKindOf } from "../../model/mod.ts";
 import type { CliIo } from "../io.ts";
-import { aliasOf, MAX_NAMES, mayBePlaceholder, readServerNames } from "../setup/check_trial.ts";
+import {
+  aliasOf,
+  isOwnName,
+  isSiteOfAddress,
+  MAX_NAMES,
+  mayBePlaceholder,
+  readServerNames,
+  UNKNOWN_NAME,
+} from "../setup/check_trial.ts";
 import { probeHttp, probeHttps } from "../setup/probes.ts";
 import { healthCheckEndpointOnVirtualIp } from "../setup/services.ts";
 import { RootShellHost } from "../ssh/host.ts";
@@ -32,11 +40,12 @@ export async function adviseOnDefaultPages(
     const server = { ...endpoint, host: endpoint.host.includes(":") ? "::1" : "127.0.0.1" };
     const probe = protocol === "https:" ? probeHttps : probeHttp;
     const request = (name?: string) => probe(host, server, { ...check, host: name }, SECONDS);
-    const configured = await readServerNames(host, compare, endpoint.host);
+    const configured = await readServerNames(host, compare);
     const { names } = configured;
     if (names.length > MAX_NAMES || names.every((one) => tested.includes(one))) continue;
     const usual = await request();
     if (usual === null || !mayBePlaceholder(usual, configured)) continue;
+    if (isSiteOfAddress(usual, await request(UNKNOWN_NAME))) continue;
     const sites = await Promise.all(names.map(async (name) => {
       const response = await request(name);
       const [moved] = aliasOf(response ?? {});
@@ -46,8 +55,8 @@ export async function adviseOnDefaultPages(
       sites,
       ({ response }) => response?.page === usual.page ? "same" : "other",
     );
-    // The default server is then one of the user's sites. A redirect may lead to another server.
-    if (same.some(({ name }) => names.includes(name))) continue;
+    // The default server is then one of the user's sites.
+    if (same.some(({ name }) => isOwnName(name, names))) continue;
     const name = other.find(({ name, response }) =>
       !tested.includes(name) && response?.passed && !response.redirectsToHttps
     )?.name;

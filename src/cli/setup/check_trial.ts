@@ -64,11 +64,16 @@ export async function tryChecks(site: TrialSite): Promise<readonly Trial[]> {
   const [host] = site.hosts;
   if (host === undefined || usual?.outcome === "faulty") return bare;
   const isServed = usual?.outcome === "served";
-  const configured = await readServerNames(host, site.files, site.vip);
+  const configured = await readServerNames(host, site.files);
   if (isServed && !mayBePlaceholder(usual, configured)) return bare;
   const { names } = configured;
   // A name that hb does not try may be the default server's.
   if (isServed && names.length > MAX_NAMES) return bare;
+  if (isServed && names.length > 0) {
+    const { check } = usual;
+    const page = check.page && { ...check.page, host: UNKNOWN_NAME };
+    if (isSiteOfAddress(usual, await tryCheck(site, { ...check, page }))) return bare;
+  }
   // A retired site gets an error.
   const isSite = ({ page, status = 0 }: Trial): boolean =>
     !isServed || page === usual.page || !isMissing(status);
@@ -83,8 +88,7 @@ export async function tryChecks(site: TrialSite): Promise<readonly Trial[]> {
   for (const name of pending) {
     let trials = await tryName(site, name, isSite);
     if (trials.some(isUsual)) {
-      // The target of a redirect may be on another server.
-      if (!names.includes(name)) continue;
+      if (!isOwnName(name, names)) continue;
       trials = await tryName({ ...site, ports: otherPorts }, name, isSite);
       if (!trials.some((one) => one.outcome === "served" && !isUsual(one))) return bare;
     }
@@ -101,6 +105,18 @@ const isFixedPage = (page: string = "", { hasReturn }: ServerNames): boolean =>
   /last-modified/i.test(page) ||
   (hasReturn && /^200,.*content-type: *(text\/plain|application\/octet-stream)/i.test(page));
 
+export const UNKNOWN_NAME = "hb.invalid";
+
+/** The default server answers an unknown name, so another page belongs to the virtual IP itself. */
+export const isSiteOfAddress = (
+  { page, status = 0 }: Response,
+  unknown: Response | null,
+): boolean => status < 300 && page !== unknown?.page;
+
+/** A wildcard or an alias may serve a related name. Any other redirect may leave this server. */
+export const isOwnName = (name: string, names: readonly string[]): boolean =>
+  names.some((one) => `.${name}`.endsWith(`.${one}`) || one.endsWith(`.${name}`));
+
 const isMissing = (status: number): boolean => status >= 400 && status !== UNAUTHORIZED;
 
 /** Returns the name to which this one has moved. A temporary redirect may lead to a login. */
@@ -110,7 +126,6 @@ export const aliasOf = ({ status, target }: Response): readonly string[] =>
 /** Any other response may come from an application, which the check must not lose. */
 export function mayBePlaceholder(response: Response, configured: ServerNames): boolean {
   const { page, status = 0, target = "" } = response;
-  if (configured.hasAddress && status < 300) return false;
   return isFixedPage(page, configured) || isMissing(status) || aliasOf(response).length > 0 ||
     configured.names.includes(target);
 }
@@ -155,8 +170,6 @@ async function tryName(
 interface ServerNames {
   /** They may include those of unused files, so a caller must try them. */
   readonly names: readonly string[];
-  /** The virtual IP itself is the name of a site. */
-  readonly hasAddress: boolean;
   /** The files have a `return 200`. */
   readonly hasReturn: boolean;
 }
@@ -164,9 +177,8 @@ interface ServerNames {
 export async function readServerNames(
   host: RootShellHost,
   files: readonly string[],
-  vip: string,
 ): Promise<ServerNames> {
-  if (files.length === 0) return { names: [], hasAddress: false, hasReturn: false };
+  if (files.length === 0) return { names: [], hasReturn: false };
   const { stdout: lines } = await host.shell.run(
     "timeout 20 grep -RhsIi -D skip --exclude-dir='*-available' -E 'server_?name|return\\s+200' " +
       shellCommand(files),
@@ -176,8 +188,7 @@ export async function readServerNames(
     .flatMap(([, list = ""]) => list.toLowerCase().split(/\s+/));
   const names = [...new Set(words)]
     .filter((name) => /^([a-z\d-]+\.)+[a-z]+$/.test(name) && URL.canParse(`http://${name}`));
-  const hasAddress = words.includes(vip) || words.includes(`[${vip}]`);
-  return { names, hasAddress, hasReturn: /\breturn\s+200\b/.test(text) };
+  return { names, hasReturn: /\breturn\s+200\b/.test(text) };
 }
 
 async function tryCheck(site: TrialSite, check: RequestedCheck): Promise<Trial> {

@@ -16,7 +16,8 @@ const ALIAS = "301\nLocation: http://example.test/";
 
 /**
  * The server's names, the one to check, the default server's response, and that of the other sites.
- * The default server also has the name shop.test.
+ * The default server also has the names shop.test and www.alias.test. If the virtual IP is the last
+ * name, it has its own site on this port.
  */
 const CASES: readonly (readonly [string, string | undefined, string?, string?])[] = [
   ["blog.test", "blog.test"],
@@ -25,6 +26,8 @@ const CASES: readonly (readonly [string, string | undefined, string?, string?])[
   [`${MANY} shop.test`, undefined],
   ["blog.test 192.168.1.100", undefined],
   ["blog.test 192.168.1.100", "blog.test", ALIAS],
+  ["192.168.1.100 blog.test", "blog.test"],
+  ["alias.test www.blog.test", undefined, FILE, "301\nLocation: http://www.alias.test/"],
   ["blog.test", "blog.test", ALIAS],
   ["blog.test; return 200", "blog.test", "200\nContent-Type: application/octet-stream"],
   ["blog.test; return 200", undefined, "200\nContent-Type: text/html"],
@@ -43,6 +46,8 @@ const CASES: readonly (readonly [string, string | undefined, string?, string?])[
 
 function reply([names, , usual = FILE, other = APPLICATION]: typeof CASES[0], command: string) {
   if (command.includes("server_?name")) return `server_name ${names};`;
+  if (command.includes("Host: www.alias.")) return `HTTP/1.1 ${usual}`;
+  if (names.endsWith(".100") && command.includes("Host: hb.invalid")) return "HTTP/1.1 404";
   if (command.includes("Host: www.")) return `HTTP/1.1 ${APPLICATION}`;
   const isOther = /Host: (?!shop)\w+\.test/.test(command);
   return command.includes("/dev/tcp") ? `HTTP/1.1 ${isOther ? other : usual}` : "";
