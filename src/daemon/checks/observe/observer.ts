@@ -186,8 +186,7 @@ export class HostObserver {
     const sites = sitesAmong(this.#resources);
     const pages = await requestSitePages(sites);
     if (!isCancelled() && (sites.length > 0 || this.#facts.pages?.length)) this.#update({ pages });
-    const intervals = sites.map(({ check }) => check?.interval ?? 0);
-    return sites.length > 0 ? Math.max(PAGE_INTERVAL, ...intervals) : Infinity;
+    return sites.length > 0 ? PAGE_INTERVAL : Infinity;
   }
 
   async #readFirewall(): Promise<Millis> {

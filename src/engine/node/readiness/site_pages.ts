@@ -25,24 +25,23 @@ interface Streak extends PageTrial {
 }
 
 export class SitePages {
-  #trials: readonly PageTrial[] = [];
+  readonly #counted = new WeakSet<PageTrial>();
   #streaks: readonly Streak[] = [];
 
-  /** @param trials the latest round. It counts once, however often it is passed. */
+  /** @param trials the latest of each site. Each counts once, however often it is passed. */
   update(
     trials: readonly PageTrial[],
     config: ClusterConfig,
     resources: NodeReport["resources"],
   ): readonly PageTrial[] {
-    if (trials !== this.#trials) {
-      const earlier = new Map(this.#streaks.map((one) => [one.resource, one]));
-      this.#streaks = trials.map((trial) => {
-        const last = earlier.get(trial.resource);
-        const isSame = last && (last.failure === null) === (trial.failure === null);
-        return { ...trial, count: isSame ? last.count + 1 : 1 };
-      });
-      this.#trials = trials;
-    }
+    const earlier = new Map(this.#streaks.map((one) => [one.resource, one]));
+    this.#streaks = trials.flatMap((trial) => {
+      const last = earlier.get(trial.resource);
+      if (this.#counted.has(trial)) return last ?? [];
+      this.#counted.add(trial);
+      const isSame = last && (last.failure === null) === (trial.failure === null);
+      return { ...trial, count: isSame ? last.count + 1 : 1 };
+    });
     this.#streaks = this.#streaks.filter(({ resource, failure }) =>
       failure === null || isUnexplained(resource, config, resources)
     );
