@@ -64,7 +64,7 @@ export interface ClusterEngine {
   /** Absent in Heartbeat 3 mode, which compares no files. */
   readonly compareFiles?: CompareFiles;
   /** Absent in Heartbeat 3 mode, whose nodes report no disks. */
-  disksOf?(node: NodeName): readonly PeerDisk[];
+  disksOf?(node: NodeName, now: Instant): readonly PeerDisk[];
   /** The number of received datagrams that were not rejected. */
   readonly accepted: number;
   /**
@@ -254,7 +254,7 @@ export class Driver {
   readonly compareFiles: CompareFiles = (files) => this.engine.compareFiles?.(files) ?? new Map();
 
   disksOf(node: NodeName): readonly PeerDisk[] {
-    return this.engine.disksOf?.(node) ?? [];
+    return this.engine.disksOf?.(node, this.handlers.now()) ?? [];
   }
 
   snapshot(): ClusterStatusSnapshot {

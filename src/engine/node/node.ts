@@ -49,6 +49,7 @@ import { isGuarded, judge, type Verdict } from "./requests/guard.ts";
 import { type AdminRequestContext, validateAndApplyAdminRequest } from "./requests/requests.ts";
 import { IdleFastPath } from "./idle_fast_path.ts";
 import { settleHolds } from "./resources/failure_holds.ts";
+import { isOff } from "../scheduler/mod.ts";
 import { deriveNodeStates } from "./node_states.ts";
 import type { ClusterStatusSnapshot } from "./snapshot/snapshot.ts";
 import { StorageAccess } from "./safeguards/storage_access.ts";
@@ -190,8 +191,12 @@ export class Node {
     return localControlOf(this.#parts.executor, this.#parts.runtimeSettings);
   }
 
-  disksOf(node: NodeName): readonly PeerDisk[] {
-    return this.#parts.observations.peerDisksOf(node);
+  disksOf(node: NodeName, now: Instant): readonly PeerDisk[] {
+    const state = this.clusterState(now);
+    return state.nodes.filter(({ name }) => name === node)
+      .flatMap((peer) =>
+        (peer.disks ?? []).map((disk) => ({ ...disk, isOff: isOff(peer, state) }))
+      );
   }
 
   compareFiles(files: ComparedFiles): ReadonlyMap<NodeName, FileMatch> {

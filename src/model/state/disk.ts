@@ -35,8 +35,8 @@ export const DISK_SCHEMA = v.object({
 export interface Disk extends Infer<typeof DISK_SCHEMA> {}
 
 export interface PeerDisk extends Disk {
-  /** False for the last report of a node that has left, and may have been fenced since. */
-  readonly isCurrent: boolean;
+  /** The node is off, so the mount in its last report no longer exists. */
+  readonly isOff: boolean;
 }
 
 const differ = (one: string | null, other: string | null): boolean =>

@@ -151,7 +151,7 @@ export class DiskWatch {
       const { path, unit } = disk;
       if (sharingOf(disk, this.peers()) === "own") continue;
       // Otherwise the peer's stale mount would be the only one, and the service would move there.
-      if (this.peers().some((one) => one.isCurrent && isMountedTwice(disk, one))) continue;
+      if (this.peers().some((one) => !one.isOff && isMountedTwice(disk, one))) continue;
       if (disk.atStop === "unmounted") tried.add(path);
       if (unit === null || managerOfDisk(disk, all) !== null) continue;
       if (await isNeeded(unit, [], this.run)) continue;

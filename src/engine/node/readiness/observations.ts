@@ -20,7 +20,6 @@ import {
   type NodeName,
   type NodeReport,
   type Observations,
-  type PeerDisk,
   type ResourceId,
   type ServicePort,
   truncateWithEllipsis,
@@ -119,11 +118,6 @@ export class ObservationTracker {
 
   disksOf(node: NodeName): readonly Disk[] | undefined {
     return this.#of(node)?.disks;
-  }
-
-  peerDisksOf(node: NodeName): readonly PeerDisk[] {
-    const isCurrent = this.#peerReport(node) !== null;
-    return (this.disksOf(node) ?? []).map((disk) => ({ ...disk, isCurrent }));
   }
 
   #of(node: NodeName): Observations | undefined {

@@ -88,7 +88,7 @@ function mayHold(other: ClusterNodeState, disk: Disk, { config }: ClusterState):
 }
 
 /** True if the node can write to no disk, or if the file accepts a timeout as proof of that. */
-function isOff(
+export function isOff(
   { name, departure, standing }: ClusterNodeState,
   { config }: ClusterState,
 ): boolean {
