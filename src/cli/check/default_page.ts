@@ -9,6 +9,7 @@ import {
   isSiteOfAddress,
   MAX_NAMES,
   mayBePlaceholder,
+  namesAddress,
   readServerNames,
   UNKNOWN_NAME,
 } from "../setup/check_trial.ts";
@@ -45,6 +46,7 @@ export async function adviseOnDefaultPages(
     if (names.length > MAX_NAMES || names.every((one) => tested.includes(one))) continue;
     const usual = await request();
     if (usual === null || !mayBePlaceholder(usual, configured)) continue;
+    if (namesAddress(usual, configured, endpoint.host)) continue;
     if (isSiteOfAddress(usual, await request(UNKNOWN_NAME))) continue;
     const sites = await Promise.all(names.map(async (name) => {
       const response = await request(name);
@@ -56,7 +58,7 @@ export async function adviseOnDefaultPages(
       ({ response }) => response?.page === usual.page ? "same" : "other",
     );
     // The default server is then one of the user's sites.
-    if (same.some(({ name }) => isOwnName(name, names))) continue;
+    if (same.some(({ name }) => isOwnName(name, configured))) continue;
     const name = other.find(({ name, response }) =>
       !tested.includes(name) && response?.passed && !response.redirectsToHttps
     )?.name;

@@ -85,10 +85,11 @@ export async function tryChecks(site: TrialSite): Promise<readonly Trial[]> {
   );
   const named: Trial[] = [];
   const pending = new Set(names.slice(0, MAX_NAMES));
+  if (isServed && namesAddress(usual, configured, site.vip)) pending.add(site.vip);
   for (const name of pending) {
     let trials = await tryName(site, name, isSite);
     if (trials.some(isUsual)) {
-      if (!isOwnName(name, names)) continue;
+      if (!isOwnName(name, configured)) continue;
       trials = await tryName({ ...site, ports: otherPorts }, name, isSite);
       if (!trials.some((one) => one.outcome === "served" && !isUsual(one))) return bare;
     }
@@ -113,9 +114,13 @@ export const isSiteOfAddress = (
   unknown: Response | null,
 ): boolean => status < 300 && page !== unknown?.page;
 
-/** A wildcard or an alias may serve a related name. Any other redirect may leave this server. */
-export const isOwnName = (name: string, names: readonly string[]): boolean =>
-  names.some((one) => `.${name}`.endsWith(`.${one}`) || one.endsWith(`.${name}`));
+/** The default server may then be the site, unless the address only redirects. */
+export const namesAddress = ({ status = 0 }: Response, names: ServerNames, vip: string): boolean =>
+  status < 300 && isOwnName(vip, names);
+
+/** Any other target of a redirect may be on another server. */
+export const isOwnName = (name: string, { aliases }: ServerNames): boolean =>
+  aliases.some((one) => one === name || (one.startsWith(".") && name.endsWith(one)));
 
 const isMissing = (status: number): boolean => status >= 400 && status !== UNAUTHORIZED;
 
@@ -170,6 +175,8 @@ async function tryName(
 interface ServerNames {
   /** They may include those of unused files, so a caller must try them. */
   readonly names: readonly string[];
+  /** Every name, also those of `ServerAlias`. A wildcard lacks its asterisk. */
+  readonly aliases: readonly string[];
   /** The files have a `return 200`. */
   readonly hasReturn: boolean;
 }
@@ -178,17 +185,20 @@ export async function readServerNames(
   host: RootShellHost,
   files: readonly string[],
 ): Promise<ServerNames> {
-  if (files.length === 0) return { names: [], hasReturn: false };
+  if (files.length === 0) return { names: [], aliases: [], hasReturn: false };
   const { stdout: lines } = await host.shell.run(
-    "timeout 20 grep -RhsIi -D skip --exclude-dir='*-available' -E 'server_?name|return\\s+200' " +
+    "timeout 20 grep -RhsIi -D skip --exclude-dir='*-available' -E 'server_?name|serveralias|return\\s+200' " +
       shellCommand(files),
   );
   const text = lines.replaceAll(/#.*/g, "");
-  const words = [...text.matchAll(/\bserver_?name[ \t]+([^;\n]+)/gi)]
-    .flatMap(([, list = ""]) => list.toLowerCase().split(/\s+/));
-  const names = [...new Set(words)]
+  const wordsAfter = (directive: RegExp): readonly string[] =>
+    [...text.matchAll(directive)].flatMap(([, list = ""]) => list.toLowerCase().split(/\s+/));
+  const words = [...new Set(wordsAfter(/\bserver_?name[ \t]+([^;\n]+)/gi))];
+  const names = words
     .filter((name) => /^([a-z\d-]+\.)+[a-z]+$/.test(name) && URL.canParse(`http://${name}`));
-  return { names, hasReturn: /\breturn\s+200\b/.test(text) };
+  const aliases = [...words, ...wordsAfter(/\bserveralias[ \t]+(.+)/gi)]
+    .map((name) => name.replace(/^\*/, ""));
+  return { names, aliases, hasReturn: /\breturn\s+200\b/.test(text) };
 }
 
 async function tryCheck(site: TrialSite, check: RequestedCheck): Promise<Trial> {

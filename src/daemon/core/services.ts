@@ -6,9 +6,9 @@ import { addressesOfVipResources, requirementsOf } from "../../config/mod.ts";
 import {
   type AlertConfig,
   type ClusterConfig,
+  type Disk,
   type Event,
   type NodeName,
-  type PeerDisk,
   UNPLUGGED_ATTRIBUTE,
   vipConnectivityAttributeUpdates,
 } from "../../model/mod.ts";
@@ -92,7 +92,7 @@ export class DaemonBackgroundServices {
     state: string,
     snapshot: () => ClusterStatusSnapshot,
     compareFiles: CompareFiles,
-    disksOf: (node: NodeName) => readonly PeerDisk[],
+    disksOf: (node: NodeName) => readonly Disk[],
     newHostName: () => string | null,
   ) {
     const logProblem = (problem: string) => log("warning", problem);

@@ -34,11 +34,6 @@ export const DISK_SCHEMA = v.object({
 });
 export interface Disk extends Infer<typeof DISK_SCHEMA> {}
 
-export interface PeerDisk extends Disk {
-  /** The node is off, so the mount in its last report no longer exists. */
-  readonly isOff: boolean;
-}
-
 const differ = (one: string | null, other: string | null): boolean =>
   one !== null && other !== null && one !== other;
 

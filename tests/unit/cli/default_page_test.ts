@@ -12,6 +12,7 @@ const MANY = [..."abcdefgh"].map((one) => `${one}.test`).join(" ");
 
 const FILE = "200\nLast-Modified: 1";
 const APPLICATION = "200\nContent-Length: 1";
+const TO_WWW = "301\nLocation: http://www.alias.test/";
 const ALIAS = "301\nLocation: http://example.test/";
 
 /**
@@ -26,8 +27,10 @@ const CASES: readonly (readonly [string, string | undefined, string?, string?])[
   [`${MANY} shop.test`, undefined],
   ["blog.test 192.168.1.100", undefined],
   ["blog.test 192.168.1.100", "blog.test", ALIAS],
-  ["192.168.1.100 blog.test", "blog.test"],
-  ["alias.test www.blog.test", undefined, FILE, "301\nLocation: http://www.alias.test/"],
+  ["192.168.1.100 blog.test", undefined],
+  ["alias.test *.alias.test www.blog.test", undefined, FILE, TO_WWW],
+  ["alias.test www.blog.test; ServerAlias www.alias.test\n", undefined, FILE, TO_WWW],
+  ["alias.test www.blog.test", "www.blog.test", FILE, TO_WWW],
   ["blog.test", "blog.test", ALIAS],
   ["blog.test; return 200", "blog.test", "200\nContent-Type: application/octet-stream"],
   ["blog.test; return 200", undefined, "200\nContent-Type: text/html"],

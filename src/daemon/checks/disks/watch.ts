@@ -22,7 +22,6 @@ import {
   managerOfDisk,
   type Millis,
   type NodeName,
-  type PeerDisk,
   type ResourceId,
   sharingOf,
   unitsOf,
@@ -76,7 +75,7 @@ export class DiskWatch {
     private readonly self: NodeName,
     private readonly config: () => ClusterConfig,
     private readonly report: (disks: readonly Disk[]) => void,
-    private readonly peers: () => readonly PeerDisk[] = () => [],
+    private readonly peers: () => readonly Disk[] = () => [],
     private readonly run: RunUtility = (argv, kept) => runHostUtility(argv, TOOL_TIMEOUT, kept),
   ) {}
 
@@ -151,7 +150,7 @@ export class DiskWatch {
       const { path, unit } = disk;
       if (sharingOf(disk, this.peers()) === "own") continue;
       // Otherwise the peer's stale mount would be the only one, and the service would move there.
-      if (this.peers().some((one) => !one.isOff && isMountedTwice(disk, one))) continue;
+      if (this.peers().some((one) => isMountedTwice(disk, one))) continue;
       if (disk.atStop === "unmounted") tried.add(path);
       if (unit === null || managerOfDisk(disk, all) !== null) continue;
       if (await isNeeded(unit, [], this.run)) continue;
