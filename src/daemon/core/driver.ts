@@ -17,6 +17,7 @@ import type { FenceAgentOperation } from "../../engine/fencing/mod.ts";
 import {
   type ClusterState,
   type ConfigRevision,
+  type Disk,
   earliestInstant,
   type InheritedLease,
   type Instant,
@@ -24,7 +25,6 @@ import {
   type Millis,
   millisBetween,
   type NodeName,
-  type PeerDisk,
   type ResourceConfig,
   type ResourceId,
 } from "../../model/mod.ts";
@@ -64,7 +64,7 @@ export interface ClusterEngine {
   /** Absent in Heartbeat 3 mode, which compares no files. */
   readonly compareFiles?: CompareFiles;
   /** Absent in Heartbeat 3 mode, whose nodes report no disks. */
-  disksOf?(node: NodeName, now: Instant): readonly PeerDisk[];
+  disksOf?(node: NodeName, now: Instant): readonly Disk[];
   /** The number of received datagrams that were not rejected. */
   readonly accepted: number;
   /**
@@ -253,7 +253,7 @@ export class Driver {
 
   readonly compareFiles: CompareFiles = (files) => this.engine.compareFiles?.(files) ?? new Map();
 
-  disksOf(node: NodeName): readonly PeerDisk[] {
+  disksOf(node: NodeName): readonly Disk[] {
     return this.engine.disksOf?.(node, this.handlers.now()) ?? [];
   }
 

@@ -7,6 +7,7 @@ import type { Coordinator } from "../coordinator/mod.ts";
 import { lastHeartbeatOfAlivePeer } from "../membership/mod.ts";
 import {
   type ClusterState,
+  type Disk,
   EffectQueue,
   type Event,
   type Instant,
@@ -14,7 +15,6 @@ import {
   millisBetween,
   NEVER,
   type NodeName,
-  type PeerDisk,
   type ResourceId,
   type RuntimeSettingsByKey,
 } from "../../model/mod.ts";
@@ -49,7 +49,7 @@ import { isGuarded, judge, type Verdict } from "./requests/guard.ts";
 import { type AdminRequestContext, validateAndApplyAdminRequest } from "./requests/requests.ts";
 import { IdleFastPath } from "./idle_fast_path.ts";
 import { settleHolds } from "./resources/failure_holds.ts";
-import { isOff } from "../scheduler/mod.ts";
+import { remainingDisksOf } from "../scheduler/mod.ts";
 import { deriveNodeStates } from "./node_states.ts";
 import type { ClusterStatusSnapshot } from "./snapshot/snapshot.ts";
 import { StorageAccess } from "./safeguards/storage_access.ts";
@@ -191,12 +191,10 @@ export class Node {
     return localControlOf(this.#parts.executor, this.#parts.runtimeSettings);
   }
 
-  disksOf(node: NodeName, now: Instant): readonly PeerDisk[] {
+  disksOf(node: NodeName, now: Instant): readonly Disk[] {
     const state = this.clusterState(now);
-    return state.nodes.filter(({ name }) => name === node)
-      .flatMap((peer) =>
-        (peer.disks ?? []).map((disk) => ({ ...disk, isOff: isOff(peer, state) }))
-      );
+    const peer = state.nodes.find(({ name }) => name === node);
+    return peer ? remainingDisksOf(peer, state) : [];
   }
 
   compareFiles(files: ComparedFiles): ReadonlyMap<NodeName, FileMatch> {

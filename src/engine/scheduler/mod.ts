@@ -15,4 +15,4 @@ export { solve, solveInStages } from "./solve.ts";
 export type { Copy, Deferral, Schedule, ScorePart, Service, Step, Verdict } from "./terms.ts";
 export * from "./transition_plan.ts";
 export { parseScoreText } from "./score_text.ts";
-export { diskConflictOf, disksOn, isOff } from "./planner/rules/disks.ts";
+export { diskConflictOf, disksOn, remainingDisksOf } from "./planner/rules/disks.ts";

@@ -89,21 +89,6 @@ hostScenario("a disk that a unit requires is never mounted twice", {}, async (ho
       await awaitBothReportActive(hosts, "n1");
     });
 
-    await step("neither a crash nor a stop leaves only a stale second mount", async () => {
-      await n2.shell("systemctl start srv-data.mount");
-      await status(/^CLUSTER CRIT.*Disk mounted twice/);
-      const pid = (host: BootedHost) => host.shell("systemctl show --value -p MainPID nginx");
-      const before = await pid(n1);
-      await n1.shell("systemctl kill -s KILL nginx");
-      const runs = async (host: BootedHost) => !["0\n", before].includes(await pid(host));
-      await until("nginx runs", EVENTUAL_TIMEOUT_MS, async () => await runs(n1) || await runs(n2));
-      assertEquals([await runs(n1), await mounters()], [true, "n1,n2"]);
-      await n2.shell("systemctl stop hb");
-      await n1.shell(`hb stop ${GROUP_NAME} && mountpoint /srv/data && hb start ${GROUP_NAME}`);
-      await n2.shell("systemctl stop srv-data.mount && systemctl start hb");
-      await status(/^CLUSTER WARN: Failover not possible: .* n1 may still have/);
-    });
-
     await step("a stop unmounts the disk although a lost node last had it mounted", async () => {
       await n1.powerOff();
       await status(/n1 may still have/, n2);
@@ -118,6 +103,21 @@ hostScenario("a disk that a unit requires is never mounted twice", {}, async (ho
       await awaitBothReportActive(hosts, "n2");
       await n1.hb("cleanup");
       await move("n1");
+    });
+
+    await step("neither a crash nor a stop leaves only a stale second mount", async () => {
+      await n2.shell("systemctl start srv-data.mount");
+      await status(/^CLUSTER CRIT.*Disk mounted twice/);
+      const pid = (host: BootedHost) => host.shell("systemctl show --value -p MainPID nginx");
+      const before = await pid(n1);
+      await n1.shell("systemctl kill -s KILL nginx");
+      const runs = async (host: BootedHost) => !["0\n", before].includes(await pid(host));
+      await until("nginx runs", EVENTUAL_TIMEOUT_MS, async () => await runs(n1) || await runs(n2));
+      assertEquals([await runs(n1), await mounters()], [true, "n1,n2"]);
+      await n2.shell("systemctl stop hb");
+      await n1.shell(`hb stop ${GROUP_NAME} && mountpoint /srv/data && hb start ${GROUP_NAME}`);
+      await n2.shell("systemctl stop srv-data.mount && systemctl start hb");
+      await status(/^CLUSTER WARN: Failover not possible: .* n1 may still have/);
     });
 
     await step("a mount in a private namespace keeps the service on its node", async () => {

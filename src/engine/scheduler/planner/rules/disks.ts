@@ -73,22 +73,36 @@ const isReporting = ({ departure, standing, resources }: ClusterNodeState): bool
 function mayHold(other: ClusterNodeState, disk: Disk, { config }: ClusterState): boolean {
   if (other.disks === undefined) return disk.unit !== null;
   const isCurrent = isReporting(other) || other.departure?.evidence === "reported";
-  // A watchdog proves that the node was reset, or that it has stopped the resource.
-  const { evidence, except = [] } = other.departure ?? {};
-  const hasStopped = ({ resource, atStop }: Disk): boolean =>
-    evidence === "leaseExpired" && atStop === "unmounted" && !except.includes(resource) &&
-    resourcesNeedingProof(config).has(resource);
   const leaves = ({ resource, atStop }: Disk): boolean =>
     resource === disk.resource && atStop === "unmounted" && isReporting(other) &&
     isActiveFailedOrChanging(resourceStatusOn(other, { id: resource }));
   return other.disks.some((one) =>
-    one.unit !== null && mayBeSameDisk(disk, one) && !hasStopped(one) &&
+    one.unit !== null && mayBeSameDisk(disk, one) && !hasStopped(one, other, config) &&
     (one.isMounted ? !leaves(one) : !isCurrent)
   );
 }
 
+/** The node's last report, without the mounts that have provably ended since. */
+export const remainingDisksOf = (node: ClusterNodeState, state: ClusterState): readonly Disk[] =>
+  (node.disks ?? []).map((disk) =>
+    isOff(node, state) || hasStopped(disk, node, state.config)
+      ? { ...disk, isMounted: false }
+      : disk
+  );
+
+/** A watchdog proves that the node was reset, or that it has stopped the resource. */
+function hasStopped(
+  { resource, atStop }: Disk,
+  { departure }: ClusterNodeState,
+  config: ClusterState["config"],
+): boolean {
+  const { evidence, except = [] } = departure ?? {};
+  return evidence === "leaseExpired" && atStop === "unmounted" && !except.includes(resource) &&
+    resourcesNeedingProof(config).has(resource);
+}
+
 /** True if the node can write to no disk, or if the file accepts a timeout as proof of that. */
-export function isOff(
+function isOff(
   { name, departure, standing }: ClusterNodeState,
   { config }: ClusterState,
 ): boolean {
