@@ -4,6 +4,7 @@
  */
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { labClusterToml, type LabNode, runLabCommand } from "../../../src/cli/demo/lab/mod.ts";
+import { eventually } from "../../support/eventually.ts";
 import { HB, scenario } from "./scenario.ts";
 import { PACEMAKER_STATUS_RECORDING_URL, recordStatusOutputs } from "./status_comparison.ts";
 
@@ -61,6 +62,11 @@ scenario("crm_mon and pcs print the same status as under Pacemaker", { needs }, 
     {
       start: (node) => node.start(),
       stop: (node) => node.stop(),
+      promoteAlone: () =>
+        eventually(
+          async () => (await n1.hb("accept-data-loss", "db-clone", "n1", "--yes")).code === 0,
+          "hb accepts the first promotion",
+        ),
       run: (command) =>
         runLabCommand(n1.space.enter(["sh", "-c", `PATH=${tools}:$PATH; ${command}`])),
     },

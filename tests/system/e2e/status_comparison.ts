@@ -10,6 +10,8 @@ export const PACEMAKER_STATUS_RECORDING_URL = new URL("status_of_pacemaker.txt",
 
 /** Controls a two-node cluster under either Pacemaker or hb. */
 export interface RecordedCluster {
+  /** Lets n1 promote its replica before n2 has ever joined. */
+  readonly promoteAlone?: () => Promise<void>;
   readonly start: (node: LabNode) => void;
   readonly stop: (node: LabNode) => Promise<unknown>;
   /** Runs a shell command on n1. */
@@ -57,6 +59,7 @@ export async function recordStatusOutputs(
 
   // n1 starts alone, so that it becomes the DC and receives the resources.
   cluster.start(n1);
+  await cluster.promoteAlone?.();
   await shows(/app\s.*Started n1[^]*Promoted: \[ n1 \]/);
   cluster.start(n2);
   await shows(/Started: \[ n1 n2 \][^]*Unpromoted: \[ n2 \][^]*Node: n2:[^]*master-db/);

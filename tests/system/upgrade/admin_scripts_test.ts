@@ -44,7 +44,11 @@ async function checkScript(script: string): Promise<void> {
       await Deno.symlink(NEW, `${directory}/tools/${tool}`);
     }
     const timers = { deadtime: "10s", initdead: "20s", defaults: 'monitor = "1s"' };
-    await lab.configure(labClusterToml({ nodes, directory, groups: [], ...timers }) + RESOURCE);
+    // The scripts expect OK, which needs a failover that waits for no administrator.
+    const more = "[fencing]\nenabled = false\n";
+    await lab.configure(
+      labClusterToml({ nodes, directory, groups: [], more, ...timers }) + RESOURCE,
+    );
     for (const node of lab.nodes) {
       await node.shell(`mount --bind ${directory}/agents /usr/lib/ocf/resource.d`);
       await Deno.chmod(`${node.directory}/cluster.toml`, 0o600);
