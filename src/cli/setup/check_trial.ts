@@ -187,8 +187,8 @@ export async function readServerNames(
 ): Promise<ServerNames> {
   if (files.length === 0) return { names: [], aliases: [], hasReturn: false };
   const { stdout: lines } = await host.shell.run(
-    "timeout 20 grep -RhsIi -D skip --exclude-dir='*-available' -E 'server_?name|serveralias|return\\s+200' " +
-      shellCommand(files),
+    "timeout 20 grep -RhsIi -D skip --exclude-dir='*-available' -E " +
+      shellCommand(["server_?name|serveralias|return\\s+200", ...files]),
   );
   const text = lines.replaceAll(/#.*/g, "");
   const wordsAfter = (directive: RegExp): readonly string[] =>

@@ -1,5 +1,6 @@
 /** Runs the scripts of `hb deploy` in a real shell. Each node's files are in its own directory. */
-import { assert, assertEquals, assertMatch, assertNotMatch, assertRejects } from "@std/assert";
+import { assert, assertEquals, assertMatch, assertNotMatch } from "@std/assert";
+import { rejects } from "node:assert/strict";
 import { ok, refuse } from "../../../src/base/mod.ts";
 import { isProtected } from "../../../src/cli/deploy/contents.ts";
 import { readEntries, withParents } from "../../../src/cli/deploy/file_tree.ts";
@@ -670,7 +671,7 @@ test("takes only a missing file for missing, and no other error of its path", as
   const read = (...names: string[]) =>
     readEntries(host, names.map((name) => `${c.root}/n1/conf/${name}`));
   assertEquals((await read("gone", "main/below", "loop/below")).size, 0);
-  await assertRejects(() => read("x".repeat(300)), Error, "File name too long");
+  await rejects(read("x".repeat(300)), /File name too long/);
 });
 
 test("passes over a compared path that this node lacks, or that all nodes lack", async (c) => {
