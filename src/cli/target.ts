@@ -121,7 +121,7 @@ export function formatResourceListSuffix({ name, resources }: ResourceOperand): 
 
 /**
  * Returns the resources, groups and clones that stopped running between the statuses `before` and
- * `after`. The one that the command names is excluded.
+ * `after`, and cannot start again. The one that the command names is excluded.
  */
 export function otherNewlyStoppedUnits(
   { unit }: ResourceOperand,
@@ -138,8 +138,10 @@ export function otherNewlyStoppedUnits(
           .length > 0
       ).map(({ name }) => name),
     );
-  const now = running(after);
-  return [...running(before)].filter((name) =>
-    name !== unit.name && !unit.statelessClones?.includes(name) && !now.has(name)
-  );
+  const [then, now] = [running(before), running(after)];
+  return after.snapshot.units.filter(({ lacks, blocked }) => lacks !== null || blocked !== null)
+    .map(({ name }) => name).filter((name) =>
+      name !== unit.name && !unit.statelessClones?.includes(name) && then.has(name) &&
+      !now.has(name)
+    );
 }

@@ -68,16 +68,20 @@ Deno.test("hb stop waits until all members of the group have stopped", async () 
   assertEquals(requests, [{ kind: "target", name: "web", role: "stopped" }]);
 });
 
-Deno.test("hb stop lists the other resources that stopped as a result", async () => {
-  const app = (state: "started" | "stopped") =>
-    unitViewOf([resourceViewOf("app", "lsb:app", [reportOnNode(n1, state)])], {
-      name: "app" as UnitView["name"],
+Deno.test("hb stop lists the resources that stopped as a result, but none that is moving", async () => {
+  const single = (name: string, state: "started" | "stopped", lacks: string | null = null) =>
+    unitViewOf([resourceViewOf(name, `lsb:${name}`, [reportOnNode(n1, state)])], {
+      name: name as UnitView["name"],
       isGroup: false,
+      lacks,
     });
-  const beside = (document: StatusDocument, state: "started" | "stopped") =>
-    statusDocumentOf({ units: [...document.snapshot.units, app(state)] });
+  const beside = (document: StatusDocument, ...more: UnitView[]) =>
+    statusDocumentOf({ units: [...document.snapshot.units, ...more] });
   const { printed } = await order("stop web", {
-    documents: [beside(running, "started"), beside(stopped, "stopped")],
+    documents: [
+      beside(running, single("app", "started"), single("moving", "started")),
+      beside(stopped, single("app", "stopped", "web"), single("moving", "stopped")),
+    ],
   });
   assertEquals(printed, ["web is stopped (vip, nginx) after 0 ms; also stopped: app"]);
 });
