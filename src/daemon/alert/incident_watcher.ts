@@ -21,6 +21,7 @@ import {
   type Millis,
   millisBetween,
   namesOfUnit,
+  type NodeName,
   statelessClonesOf,
   type WallTime,
 } from "../../model/mod.ts";
@@ -62,6 +63,12 @@ const affectedBy = (services: readonly string[], config: ClusterConfig): Readonl
       ...namesOfUnit(unit),
       ...statelessClonesOf(config, unit.name).flatMap(({ name, of }) => [name, of]),
     ]),
+  );
+
+/** A stateless server's start succeeds even if it only returns errors. */
+const isCheckFailing = (name: string, node: NodeName, { units }: ClusterStatusSnapshot): boolean =>
+  units.flatMap(({ resources }) => resources).some(({ id, on }) =>
+    id === name && on.some((here) => here.node === node && here.check?.state === "failing")
   );
 
 export interface IncidentWatcherHost {
@@ -131,7 +138,9 @@ export class IncidentWatcher {
     const affected = affectedBy(failed, this.host.config());
     for (const { from, summary, line } of incidents) {
       if (this.#reported.has(line)) continue;
-      const recoveries = summary.recoveries.filter(({ name }) => !affected.has(name));
+      const recoveries = summary.recoveries.filter(({ name, node }) =>
+        !affected.has(name) && !isCheckFailing(name, node, snapshot)
+      );
       if (recoveries.length === 0 && now - from < BRIEF_FAILURE) {
         walls.forEach((wall) => this.#noteStart(wall));
         continue;

@@ -12,12 +12,11 @@ import {
   narrateIncidents,
 } from "../../../src/views/status/mod.ts";
 import type { ClusterShape } from "../../support/cluster_config.ts";
-import { Rig } from "../engine/node/rig.ts";
-import { n1, n2 } from "../engine/node/service_rig.ts";
+import { n1, n2, ServiceRig } from "../engine/node/service_rig.ts";
 import { alert } from "./alerts_rig.ts";
 
 class Watched {
-  readonly rig: Rig;
+  readonly rig: ServiceRig;
   /** How far each wall clock is ahead of the simulated time. */
   readonly #offsets = new Map<NodeName, number>();
   readonly #texts: string[] = [];
@@ -31,13 +30,13 @@ class Watched {
     resource: ClusterShape["resource"] = {},
     more: string[] = [],
   ) {
-    const rig = this.rig = Rig.settled({
+    const rig = this.rig = new ServiceRig({
       nodes,
       groups,
       resource,
       more,
       defaults: ['monitor = "1s"'],
-    });
+    }).boot();
     const tailOf = (name: NodeName) => ({ lines: this.#histories.get(name)!, truncated: false });
     for (const name of rig.names) {
       const snapshot = () => rig.daemons.get(name)!.node.snapshot(rig.now);
@@ -253,4 +252,34 @@ Deno.test("a site's incident is reported while another site's application is dea
   await cluster.run(40);
   cluster.rig.crash(n1);
   assertMatch((await cluster.run(15)).join("\n"), /Incident: web recovered on n2\. Cause/);
+});
+
+const PROXY = {
+  vip: ['agent = "hb:vip"', 'params = { address = "10.0.0.100/24" }'],
+  nginx: [
+    'agent = "ocf:heartbeat:nginx"',
+    "stateless = true",
+    'check = { http = "http://127.0.0.1/", interval = "500ms" }',
+  ],
+};
+
+Deno.test("a proxy that starts beside a dead application has not recovered", async () => {
+  const cluster = new Watched(2, [WEB], PROXY);
+  const { rig } = cluster;
+  await cluster.run(5);
+  rig.check = (node) =>
+    node === n1 ? { verdict: "failed", cause: "status", detail: "status 502" } : null;
+  assertMatch((await cluster.run(10)).join("\n"), /Incident: web recovered on n2/);
+  for (const on of [true, false]) {
+    rig.sendRequest(n1, { kind: "standby", node: n1, on }, "root");
+    assertEquals(await cluster.run(on ? 5 : 40), []);
+  }
+  assertEquals(rig.runsOn(n1), ["nginx"]);
+});
+
+Deno.test("the restart of a proxy is reported if its check passes", async () => {
+  const cluster = new Watched(2, [WEB], PROXY);
+  await cluster.run(5);
+  cluster.failService(n2);
+  assertMatch((await cluster.run(15)).join("\n"), /Incident: nginx recovered on n2/);
 });
