@@ -1,8 +1,14 @@
 /** Tests that the watchdog of a virtual machine proves no stop, because it pauses with the host. */
 import "../../../support/pure.ts";
 import { assertEquals, assertMatch } from "@std/assert";
-import { asFenceDeviceName, asNodeName, type NodeName } from "../../../../src/model/mod.ts";
+import {
+  asFenceDeviceName,
+  asNodeName,
+  asResourceId,
+  type NodeName,
+} from "../../../../src/model/mod.ts";
 import { assessFailoverReadiness } from "../../../../src/engine/failover/assess.ts";
+import { NOTHING_OBSERVED } from "../../../../src/engine/node/mod.ts";
 import { warnOfSplitBrainProtectionFaults } from "../../../../src/views/status/warnings/safeguards.ts";
 import type { ClusterShape } from "../../../support/cluster_config.ts";
 import { isolateNode } from "../../cli/simulated_cluster.ts";
@@ -107,4 +113,20 @@ Deno.test("a node that has stopped its resources before its watchdog fired is no
   rig.network.heal();
   rig.run(5000);
   assertEquals(rig.reports(N2).filter(({ kind }) => kind === "stillThere"), []);
+});
+
+Deno.test("a watchdog proves the end of a mount only if its resource ran on that node", () => {
+  const disk = {
+    ...{ resource: asResourceId("ledger"), path: "/srv", unit: "srv.mount", isMounted: true },
+    ...{ atStop: "unmounted", uuid: "a", wwn: null, seemsShared: true },
+  } as const;
+  for (const [lost, other, isMounted] of [[N1, N2, false], [N2, N1, true]] as const) {
+    const rig = settled({ nodes: 3, more: [WATCHDOG] }, false);
+    rig.sendInput(lost, { kind: "hostObserved", facts: { ...NOTHING_OBSERVED, disks: [disk] } });
+    rig.run(2000);
+    isolateNode(rig, lost);
+    rig.run(12_000);
+    const remaining = rig.daemons.get(other)!.node.disksOf(lost, rig.now);
+    assertEquals(remaining.map((one) => one.isMounted), [isMounted], lost);
+  }
 });
