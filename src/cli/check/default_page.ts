@@ -10,10 +10,10 @@ import {
   MAX_NAMES,
   mayBePlaceholder,
   namesAddress,
-  readServerNames,
   UNKNOWN_NAME,
 } from "../setup/check_trial.ts";
 import { probeHttp, probeHttps } from "../setup/probes.ts";
+import { readServerNames } from "../setup/server_names.ts";
 import { healthCheckEndpointOnVirtualIp } from "../setup/services.ts";
 import { RootShellHost } from "../ssh/host.ts";
 
@@ -46,7 +46,7 @@ export async function adviseOnDefaultPages(
     if (names.length > MAX_NAMES || names.every((one) => tested.includes(one))) continue;
     const usual = await request();
     if (usual === null || !mayBePlaceholder(usual, configured)) continue;
-    if (namesAddress(usual, configured, endpoint.host)) continue;
+    if (namesAddress(usual, configured, endpoint.host, endpoint.port)) continue;
     if (isSiteOfAddress(usual, await request(UNKNOWN_NAME))) continue;
     const sites = await Promise.all(names.map(async (name) => {
       const response = await request(name);

@@ -9,7 +9,6 @@
  * site fails. A name from the server's configuration is then preferred, unless any name gets the
  * same page: the default server is then one of the user's sites.
  */
-import { shellCommand } from "../../base/mod.ts";
 import { PAGE_ERRORS } from "../../views/status/mod.ts";
 import { acceptedAfter, statusesWith, UNAUTHORIZED } from "../check/http_statuses.ts";
 import { runAllOrAbort } from "../ssh/failure.ts";
@@ -18,6 +17,7 @@ import type { RootShellHost } from "../ssh/host.ts";
 import { type HttpProbeResult, probeHttp, probeHttps } from "./probes.ts";
 import { isUsualTlsPort, type RequestedCheck } from "./request.ts";
 import { expectationFrom } from "./seen_status.ts";
+import { readServerNames, type ServerNames } from "./server_names.ts";
 
 export interface TrialSite {
   /** The nodes on which the service runs. */
@@ -66,6 +66,7 @@ export async function tryChecks(site: TrialSite): Promise<readonly Trial[]> {
   const isServed = usual?.outcome === "served";
   const configured = await readServerNames(host, site.files);
   if (isServed && !mayBePlaceholder(usual, configured)) return bare;
+  if (isServed && namesAddress(usual, configured, site.vip, usual.check.port)) return bare;
   const { names } = configured;
   // A name that hb does not try may be the default server's.
   if (isServed && names.length > MAX_NAMES) return bare;
@@ -85,7 +86,6 @@ export async function tryChecks(site: TrialSite): Promise<readonly Trial[]> {
   );
   const named: Trial[] = [];
   const pending = new Set(names.slice(0, MAX_NAMES));
-  if (isServed && namesAddress(usual, configured, site.vip)) pending.add(site.vip);
   for (const name of pending) {
     let trials = await tryName(site, name, isSite);
     if (trials.some(isUsual)) {
@@ -115,12 +115,25 @@ export const isSiteOfAddress = (
 ): boolean => status < 300 && page !== unknown?.page;
 
 /** The default server may then be the site, unless the address only redirects. */
-export const namesAddress = ({ status = 0 }: Response, names: ServerNames, vip: string): boolean =>
-  status < 300 && isOwnName(vip, names);
+export const namesAddress = (
+  { status = 0 }: Response,
+  { virtualHosts }: ServerNames,
+  vip: string,
+  port: number,
+): boolean =>
+  status < 300 &&
+  virtualHosts.some(({ aliases, ports }) =>
+    (aliases.includes(vip) || aliases.includes(`[${vip}]`)) &&
+    (ports.length === 0 || ports.includes(port))
+  );
 
 /** Any other target of a redirect may be on another server. */
 export const isOwnName = (name: string, { aliases }: ServerNames): boolean =>
-  aliases.some((one) => one === name || (one.startsWith(".") && name.endsWith(one)));
+  aliases.some((one) =>
+    one.startsWith("*.")
+      ? name.endsWith(one.slice(1))
+      : one === name || (one.startsWith(".") && `.${name}`.endsWith(one))
+  );
 
 const isMissing = (status: number): boolean => status >= 400 && status !== UNAUTHORIZED;
 
@@ -170,35 +183,6 @@ async function tryName(
     }
   }
   return trials;
-}
-
-interface ServerNames {
-  /** They may include those of unused files, so a caller must try them. */
-  readonly names: readonly string[];
-  /** Every name, also those of `ServerAlias`. A wildcard lacks its asterisk. */
-  readonly aliases: readonly string[];
-  /** The files have a `return 200`. */
-  readonly hasReturn: boolean;
-}
-
-export async function readServerNames(
-  host: RootShellHost,
-  files: readonly string[],
-): Promise<ServerNames> {
-  if (files.length === 0) return { names: [], aliases: [], hasReturn: false };
-  const { stdout: lines } = await host.shell.run(
-    "timeout 20 grep -RhsIi -D skip --exclude-dir='*-available' -E " +
-      shellCommand(["server_?name|serveralias|return\\s+200", ...files]),
-  );
-  const text = lines.replaceAll(/#.*/g, "");
-  const wordsAfter = (directive: RegExp): readonly string[] =>
-    [...text.matchAll(directive)].flatMap(([, list = ""]) => list.toLowerCase().split(/\s+/));
-  const words = [...new Set(wordsAfter(/\bserver_?name[ \t]+([^;\n]+)/gi))];
-  const names = words
-    .filter((name) => /^([a-z\d-]+\.)+[a-z]+$/.test(name) && URL.canParse(`http://${name}`));
-  const aliases = [...words, ...wordsAfter(/\bserveralias[ \t]+(.+)/gi)]
-    .map((name) => name.replace(/^\*/, ""));
-  return { names, aliases, hasReturn: /\breturn\s+200\b/.test(text) };
 }
 
 async function tryCheck(site: TrialSite, check: RequestedCheck): Promise<Trial> {

@@ -28,6 +28,10 @@ const CASES: readonly (readonly [string, string | undefined, string?, string?])[
   ["blog.test 192.168.1.100", undefined],
   ["blog.test 192.168.1.100", "blog.test", ALIAS],
   ["192.168.1.100 blog.test", undefined],
+  ["192.168.1.100; listen 80 default_server; } server { server_name blog.test", undefined],
+  ["192.168.1.100; listen 8080; } server { server_name blog.test", "blog.test"],
+  ["alias.test .www.alias.test www.blog.test", undefined, FILE, TO_WWW],
+  ["alias.test *.www.alias.test www.blog.test", "www.blog.test", FILE, TO_WWW],
   ["alias.test *.alias.test www.blog.test", undefined, FILE, TO_WWW],
   ["alias.test www.blog.test; ServerAlias www.alias.test\n", undefined, FILE, TO_WWW],
   ["alias.test www.blog.test", "www.blog.test", FILE, TO_WWW],
@@ -48,7 +52,7 @@ const CASES: readonly (readonly [string, string | undefined, string?, string?])[
 ];
 
 function reply([names, , usual = FILE, other = APPLICATION]: typeof CASES[0], command: string) {
-  if (command.includes("server_?name")) return `server_name ${names};`;
+  if (command.includes("server_?name")) return `server { server_name ${names};`;
   if (command.includes("Host: www.alias.")) return `HTTP/1.1 ${usual}`;
   if (names.endsWith(".100") && command.includes("Host: hb.invalid")) return "HTTP/1.1 404";
   if (command.includes("Host: www.")) return `HTTP/1.1 ${APPLICATION}`;
@@ -70,13 +74,17 @@ Deno.test("the set-up leaves the bare address only if the default server is no s
 
 Deno.test("the set-up finds a site that has only HTTPS behind the packaged page", async () => {
   for (
-    const [header, expected] of [["Last-Modified: 1", 443], ["Content-Length: 2", 80]] as const
+    const [header, names, expected] of [
+      ["Last-Modified: 1", "server_name shop.test;", 443],
+      ["Content-Length: 2", "server_name shop.test;", 80],
+      ["Last-Modified: 1", "server { server_name 192.168.1.100; } server_name admin.test;", 80],
+    ] as const
   ) {
     const pageOf = (script: string) =>
       script.includes("curl") ? "HTTP/1.1 200\nContent-Length: 1" : `HTTP/1.1 200\n${header}`;
     const host = new RootShellHost(n1, {
       run: (script) => {
-        const stdout = script.includes("server_?name") ? "server_name shop.test;" : pageOf(script);
+        const stdout = script.includes("server_?name") ? names : pageOf(script);
         return Promise.resolve({ status: 0, stdout, stderr: "" });
       },
       close: () => Promise.resolve(),
