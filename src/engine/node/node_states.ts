@@ -99,7 +99,9 @@ export function deriveNodeStates(
 function withoutVoidStop(disk: Disk, last: NodeReport | null): Disk {
   const { state = "stopped", busy = null } = last?.resources[disk.resource] ?? {};
   const isIdle = state === "stopped" && busy === null;
-  return isIdle && disk.atStop === "unmounted" ? { ...disk, atStop: "held" } : disk;
+  return isIdle && disk.isMounted && disk.atStop === "unmounted"
+    ? { ...disk, atStop: "held" }
+    : disk;
 }
 
 function ownNodeState(sources: Sources): NodeStateWithoutDcOrders {

@@ -45,6 +45,13 @@ function settled(shape: ClusterShape, isVirtual = true): Rig {
 const elsewhere = (rig: Rig): readonly string[] =>
   rig.names.slice(1).flatMap((name: NodeName) => rig.runsOn(name));
 
+function predictionOf(rig: Rig) {
+  const steps = assessFailoverReadiness(rig.daemons.get(N2)!.node.failoverInput(rig.now));
+  let step = steps.next();
+  while (!step.done) step = steps.next();
+  return step.value.units;
+}
+
 function takenOver(rig: Rig): readonly string[] {
   rig.crash(N1);
   rig.run(12_000);
@@ -67,10 +74,7 @@ for (const [proof, shape] of Object.entries(PROOFS)) {
   Deno.test(`with ${proof}, a web server leaves a virtual machine, and the status predicts that`, () => {
     const groups = [...LEDGER.groups, "web: nginx prefer n1"];
     const rig = settled({ ...shape, groups, resource: { nginx: ['agent = "lsb:nginx"'] } });
-    const steps = assessFailoverReadiness(rig.daemons.get(N2)!.node.failoverInput(rig.now));
-    let step = steps.next();
-    while (!step.done) step = steps.next();
-    const [data, web] = step.value.units;
+    const [data, web] = predictionOf(rig);
     assertEquals([data?.state, web?.state === "impossible"], ["impossible", false]);
     assertMatch(data?.obstacles[0]?.remedy ?? "", /allow_vm_watchdog/);
     assertEquals(takenOver(rig), ["nginx"]);
@@ -115,18 +119,48 @@ Deno.test("a node that has stopped its resources before its watchdog fired is no
   assertEquals(rig.reports(N2).filter(({ kind }) => kind === "stillThere"), []);
 });
 
+const DISK = {
+  ...{ resource: asResourceId("ledger"), path: "/srv", unit: "srv.mount" },
+  ...{ atStop: "unmounted", uuid: "a", wwn: null, seemsShared: true },
+} as const;
+
+function withDiskOn(mounters: readonly NodeName[], isVirtual = false): Rig {
+  const rig = settled({ nodes: 3, more: [WATCHDOG] }, isVirtual);
+  for (const name of rig.names) {
+    const disks = [{ ...DISK, isMounted: mounters.includes(name) }];
+    rig.sendInput(name, { kind: "hostObserved", facts: { ...NOTHING_OBSERVED, disks } });
+  }
+  rig.run(2000);
+  return rig;
+}
+
 Deno.test("a watchdog proves the end of a mount only if its resource ran on that node", () => {
-  const disk = {
-    ...{ resource: asResourceId("ledger"), path: "/srv", unit: "srv.mount", isMounted: true },
-    ...{ atStop: "unmounted", uuid: "a", wwn: null, seemsShared: true },
-  } as const;
   for (const [lost, other, isMounted] of [[N1, N2, false], [N2, N1, true]] as const) {
-    const rig = settled({ nodes: 3, more: [WATCHDOG] }, false);
-    rig.sendInput(lost, { kind: "hostObserved", facts: { ...NOTHING_OBSERVED, disks: [disk] } });
-    rig.run(2000);
+    const rig = withDiskOn([lost]);
     isolateNode(rig, lost);
     rig.run(12_000);
     const remaining = rig.daemons.get(other)!.node.disksOf(lost, rig.now);
     assertEquals(remaining.map((one) => one.isMounted), [isMounted], lost);
   }
+});
+
+Deno.test("a lost standby that has not mounted the disk prevents no move", () => {
+  const rig = withDiskOn([]);
+  rig.crash(asNodeName("n3"));
+  rig.run(12_000);
+  assertEquals(rig.sendRequest(N1, { kind: "standby", node: N1, on: true }), null);
+  rig.run(3000);
+  assertEquals(rig.runsOn(N2), ["ledger"]);
+});
+
+Deno.test("the status predicts the failover of a disk that a watchdog releases", () => {
+  const rig = withDiskOn([N1]);
+  assertEquals(predictionOf(rig)[0]?.obstacles, []);
+  assertEquals(takenOver(rig), ["ledger"]);
+});
+
+Deno.test("the status predicts no failover of a disk if the watchdog proves nothing", () => {
+  const rig = withDiskOn([N1], true);
+  assertEquals(predictionOf(rig)[0]?.state, "impossible");
+  assertEquals(takenOver(rig), []);
 });

@@ -93,11 +93,13 @@ export const remainingDisksOf = (node: ClusterNodeState, state: ClusterState): r
 /** A watchdog proves that the node was reset, or that it has stopped the resource. */
 function hasStopped(
   { resource, atStop }: Disk,
-  { departure }: ClusterNodeState,
+  { departure, standing }: ClusterNodeState,
   config: ClusterState["config"],
 ): boolean {
   const { evidence, except = [] } = departure ?? {};
-  return evidence === "leaseExpired" && atStop === "unmounted" && !except.includes(resource) &&
+  // A prediction judges separately whether the watchdog would give that proof.
+  const isProved = departure ? evidence === "leaseExpired" : standing === "offline";
+  return isProved && atStop === "unmounted" && !except.includes(resource) &&
     resourcesNeedingProof(config).has(resource);
 }
 
