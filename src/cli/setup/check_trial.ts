@@ -98,7 +98,8 @@ export async function tryChecks(site: TrialSite): Promise<readonly Trial[]> {
     if (names.includes(name)) trials.flatMap(aliasOf).forEach((one) => pending.add(one));
     if (!isServed && named.some((one) => rankOf(one) === 0)) break;
   }
-  return [...named, ...bare];
+  const ports = otherPorts.filter((port) => namesAddress(usual ?? {}, configured, site.vip, port));
+  return [...named, ...await tryName({ ...site, ports }, site.vip, isSite), ...bare];
 }
 
 /** A packaged default page is a file, and nginx's `return` sends its text with the default type. */

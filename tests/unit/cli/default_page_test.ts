@@ -78,6 +78,7 @@ Deno.test("the set-up finds a site that has only HTTPS behind the packaged page"
       ["Last-Modified: 1", "server_name shop.test;", 443],
       ["Content-Length: 2", "server_name shop.test;", 80],
       ["Last-Modified: 1", "server { server_name 192.168.1.100; } server_name admin.test;", 80],
+      ["Last-Modified: 1", "server { listen 443 ssl; server_name 192.168.1.100; }", 443],
     ] as const
   ) {
     const pageOf = (script: string) =>
