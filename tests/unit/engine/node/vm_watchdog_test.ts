@@ -121,7 +121,8 @@ Deno.test("a node that has stopped its resources before its watchdog fired is no
 
 const DISK = {
   ...{ resource: asResourceId("ledger"), path: "/srv", unit: "srv.mount" },
-  ...{ atStop: "unmounted", uuid: "a", wwn: null, seemsShared: true },
+  ...{ uuid: "a", wwn: null, seemsShared: true },
+  atStop: "unmounted",
 } as const;
 
 function withDiskOn(mounters: readonly NodeName[], isVirtual = false): Rig {
