@@ -98,6 +98,7 @@ export async function tryChecks(site: TrialSite): Promise<readonly Trial[]> {
     if (names.includes(name)) trials.flatMap(aliasOf).forEach((one) => pending.add(one));
     if (!isServed && named.some((one) => rankOf(one) === 0)) break;
   }
+  if (named.some((one) => rankOf(one) <= 1)) return [...named, ...bare];
   const ports = otherPorts.filter((port) => namesAddress(usual ?? {}, configured, site.vip, port));
   return [...named, ...await tryName({ ...site, ports }, site.vip, isSite), ...bare];
 }
