@@ -71,7 +71,7 @@ async function guardNotes(
       if (mount.isAutomatic || managed.has(mount.unit) || managed.has(mount.mountPoint)) continue;
       disks.push(
         `hb unmounts ${mount.mountPoint} when it stops ${id}, if the nodes share that disk. If ` +
-          "the status then shows Disk not managed, run the command that it prints.",
+          "the status then warns of that disk, run the command that it prints.",
       );
     }
   }

@@ -9,7 +9,6 @@ import type { NodeStateWithoutDcOrders } from "../coordinator/mod.ts";
 import { lastHeartbeatOfAlivePeer } from "../membership/mod.ts";
 import {
   digestListsOverlap,
-  type Disk,
   type FencingReport,
   type Instant,
   isWitness,
@@ -81,10 +80,7 @@ export function deriveNodeStates(
     const readiness = parts.readiness.of(name);
     const isDifferent = !seen.sameConfig && seen.departure === undefined;
     const outdated = isDifferent ? parts.transactions.installationOn(name) : null;
-    const reported = parts.observations.disksOf(name);
-    const disks = seen.departure
-      ? reported?.map((disk) => withoutVoidStop(disk, parts.reports.lastOf(name)))
-      : reported;
+    const disks = parts.observations.disksOf(name);
     return {
       ...seen,
       ...comparisons?.get(name),
@@ -93,15 +89,6 @@ export function deriveNodeStates(
       ...outdated && { outdated },
     };
   });
-}
-
-/** No stop unmounts the disk of a resource that was not running, and no watchdog resets its node. */
-function withoutVoidStop(disk: Disk, last: NodeReport | null): Disk {
-  const { state = "stopped", busy = null } = last?.resources[disk.resource] ?? {};
-  const isIdle = state === "stopped" && busy === null;
-  return isIdle && disk.isMounted && disk.atStop === "unmounted"
-    ? { ...disk, atStop: "held" }
-    : disk;
 }
 
 function ownNodeState(sources: Sources): NodeStateWithoutDcOrders {

@@ -125,8 +125,8 @@ const DISK = {
   atStop: "unmounted",
 } as const;
 
-function withDiskOn(mounters: readonly NodeName[], isVirtual = false): Rig {
-  const rig = settled({ nodes: 3, more: [WATCHDOG] }, isVirtual);
+function withDiskOn(mounters: readonly NodeName[]): Rig {
+  const rig = settled({ nodes: 3, more: [WATCHDOG] }, false);
   for (const name of rig.names) {
     const disks = [{ ...DISK, isMounted: mounters.includes(name) }];
     rig.sendInput(name, { kind: "hostObserved", facts: { ...NOTHING_OBSERVED, disks } });
@@ -135,13 +135,13 @@ function withDiskOn(mounters: readonly NodeName[], isVirtual = false): Rig {
   return rig;
 }
 
-Deno.test("a watchdog proves the end of a mount only if its resource ran on that node", () => {
-  for (const [lost, other, isMounted] of [[N1, N2, false], [N2, N1, true]] as const) {
+Deno.test("a watchdog proves no end of an unmanaged mount, because a busy one causes no reset", () => {
+  for (const [lost, other] of [[N1, N2], [N2, N1]] as const) {
     const rig = withDiskOn([lost]);
     isolateNode(rig, lost);
     rig.run(12_000);
-    const remaining = rig.daemons.get(other)!.node.disksOf(lost, rig.now);
-    assertEquals(remaining.map((one) => one.isMounted), [isMounted], lost);
+    assertEquals(rig.daemons.get(other)!.node.disksOf(lost, rig.now)[0]?.isMounted, true, lost);
+    assertEquals(elsewhere(rig), []);
   }
 });
 
@@ -154,14 +154,13 @@ Deno.test("a lost standby that has not mounted the disk prevents no move", () =>
   assertEquals(rig.runsOn(N2), ["ledger"]);
 });
 
-Deno.test("the status predicts the failover of a disk that a watchdog releases", () => {
+Deno.test("the status predicts that an unmanaged mount needs a confirmation, and names the remedy", () => {
   const rig = withDiskOn([N1]);
-  assertEquals(predictionOf(rig)[0]?.obstacles, []);
-  assertEquals(takenOver(rig), ["ledger"]);
-});
-
-Deno.test("the status predicts no failover of a disk if the watchdog proves nothing", () => {
-  const rig = withDiskOn([N1], true);
-  assertEquals(predictionOf(rig)[0]?.state, "impossible");
+  const [data] = predictionOf(rig);
+  assertEquals(data?.state, "impossible");
+  assertMatch(JSON.stringify(data?.obstacles), /hb resource add /);
   assertEquals(takenOver(rig), []);
+  assertEquals(rig.sendRequest(N2, { kind: "fenceConfirm", node: N1 }), null);
+  rig.run(2000);
+  assertEquals(elsewhere(rig), ["ledger"]);
 });

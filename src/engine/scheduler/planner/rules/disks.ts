@@ -57,7 +57,8 @@ export function diskConflictOf(
   if (holder === undefined) return null;
   // A node without hb would not learn of the new resource, and keep its mount.
   const unmanaged = [disk, ...holder.disks ?? []].find((one) => one.path === path && one.unit);
-  const command = unmanaged?.unit && isReporting(holder)
+  const isPredicted = holder.departure === undefined && holder.standing === "offline";
+  const command = unmanaged?.unit && (isReporting(holder) || isPredicted)
     ? commandToManageDisk(
       { resource: unmanaged.resource, unit: unmanaged.unit },
       state.config,
@@ -77,29 +78,26 @@ function mayHold(other: ClusterNodeState, disk: Disk, { config }: ClusterState):
     resource === disk.resource && atStop === "unmounted" && isReporting(other) &&
     isActiveFailedOrChanging(resourceStatusOn(other, { id: resource }));
   return other.disks.some((one) =>
-    one.unit !== null && mayBeSameDisk(disk, one) && !hasStopped(one, other, config) &&
-    (one.isMounted ? !leaves(one) : !isCurrent)
+    one.unit !== null && mayBeSameDisk(disk, one) &&
+    (one.isMounted ? !leaves(one) : !isCurrent && !hasStopped(one, other, config))
   );
 }
 
 /** The node's last report, without the mounts that have provably ended since. */
 export const remainingDisksOf = (node: ClusterNodeState, state: ClusterState): readonly Disk[] =>
-  (node.disks ?? []).map((disk) =>
-    isOff(node, state) || hasStopped(disk, node, state.config)
-      ? { ...disk, isMounted: false }
-      : disk
-  );
+  (node.disks ?? []).map((disk) => isOff(node, state) ? { ...disk, isMounted: false } : disk);
 
-/** A watchdog proves that the node was reset, or that it has stopped the resource. */
+/**
+ * A watchdog proves that the node has stopped the resource, but not that it was reset. That does
+ * not end a reported mount, which a shell may keep busy.
+ */
 function hasStopped(
   { resource, atStop }: Disk,
-  { departure, standing }: ClusterNodeState,
+  { departure }: ClusterNodeState,
   config: ClusterState["config"],
 ): boolean {
   const { evidence, except = [] } = departure ?? {};
-  // A prediction judges separately whether the watchdog would give that proof.
-  const isProved = departure ? evidence === "leaseExpired" : standing === "offline";
-  return isProved && atStop === "unmounted" && !except.includes(resource) &&
+  return evidence === "leaseExpired" && atStop === "unmounted" && !except.includes(resource) &&
     resourcesNeedingProof(config).has(resource);
 }
 
