@@ -32,6 +32,8 @@ deadtime = "1s"
 initdead = "3s"
 keys = "${lab.directory}/keys"
 no_quorum = "demote"
+[fencing]
+enabled = false
 ${lab.names.map((name) => `[[node]]\nname = "${name}"\n`).join("")}
 [[link]]
 kind = "ucast"

@@ -80,11 +80,22 @@ pairScenario(
 
 pairScenario(
   "an unverified rewind waits, and the daemon runs no rejoin beside a manual one",
-  `${wrap("psql", '[ "$PGAPPNAME" != hb ] || exit 1')}
-  ${wrap("pg_basebackup", "while [ -e /var/lib/slow ]; do echo >>/var/lib/slow; sleep 1; done")}`,
+  wrap("pg_basebackup", "while [ -e /var/lib/slow ]; do echo >>/var/lib/slow; sleep 1; done"),
   async (pair) => {
     const [former, successor] = await pair.ready();
     await crashAfter(former, "create table precious as select 42 as answer");
+    pair.withoutPower.add(former);
+    await pair.crash(former);
+    await pair.serving();
+    // A restart ends the proof, because the files may have changed meanwhile.
+    await follow(
+      successor,
+      `hb maintenance on
+      as_postgres $PGBIN/pg_ctl -s -D "$PGDATA" -l /dev/null restart
+      hb maintenance off`,
+    );
+    pair.withoutPower.delete(former);
+    pair.boot(former, 0);
     await eventually("the rewind is refused", () => logged(former, /has commit records/) > 0);
     await eventually(
       "the status shows why",
