@@ -21,13 +21,11 @@ Runs the jobs that have not passed on this source, here or in CI, or only those 
 const options = parseArgs(Deno.args, {
   boolean: ["list", "install"],
   string: ["_"],
-  collect: [],
-  alias: {},
   unknown: (word) => !word.startsWith("-") || exitWithError(USAGE),
 });
 const jobsNamed = (words: readonly string[]): readonly Job[] => selectJobs(words).flatMap(partsOf);
 const all = jobsNamed(["release"]);
-const chosen = options._.length > 0 ? jobsNamed(options._) : all;
+const chosen = options._.length > 0 ? jobsNamed(options._.map(String)) : all;
 if (options.install) await installPackages(suitesOf(chosen));
 
 const lacks = new Map<Suite, string>();

@@ -20,8 +20,6 @@ Runs the jobs of the tier soak in a random order, or only those of the named sui
 const options = parseArgs(Deno.args, {
   boolean: ["install"],
   string: ["_", "seed", "for"],
-  collect: [],
-  alias: {},
   unknown: (word) => !word.startsWith("-") || exitWithError(USAGE),
 });
 const numberOf = (text: unknown): number =>
@@ -29,7 +27,7 @@ const numberOf = (text: unknown): number =>
 const seed = numberOf(options.seed ?? Math.floor(Math.random() * 2 ** 31));
 const seconds = numberOf(options.for ?? 3600);
 
-const jobs = selectJobs(options._.length > 0 ? options._ : ["soak"]).flatMap(partsOf);
+const jobs = selectJobs(options._.length > 0 ? options._.map(String) : ["soak"]).flatMap(partsOf);
 if (options.install) await installPackages(suitesOf(jobs));
 for (const suite of suitesOf(jobs)) {
   const lacks = await lacksOf(suite);

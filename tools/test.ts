@@ -34,13 +34,13 @@ const options = parseArgs(Deno.args.slice(0, end), {
   boolean: ["list", "rewrite", "install", "fail-fast", ...variants],
   string: ["_", "except", "filter"],
   collect: ["except", "filter"],
-  alias: {},
   unknown: (word) => !word.startsWith("-") || exitWithError(USAGE),
 });
 const valuesOf = (name: string): readonly string[] => (options[name] ?? []) as readonly string[];
 const args = [...options.rewrite ? ["--rewrite"] : [], ...Deno.args.slice(end + 1)];
 
-const words = options._.length > 0 ? options._ : options.list ? ["release", "soak"] : ["quick"];
+const named = options._.map(String);
+const words = named.length > 0 ? named : options.list ? ["release", "soak"] : ["quick"];
 let jobs = selectJobs(words, valuesOf("except"), variants.find((one) => options[one]));
 // Arguments and filters choose the tests themselves.
 const isWhole = args.length === 0 && valuesOf("filter").length === 0;

@@ -11,9 +11,12 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 26
       - name: Allow the demo's unprivileged user namespaces
         run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
-      - run: npx -y -- deno@2.9.6 task demo
-      - run: npx -y -- deno@2.9.6 task test
-      - run: npx -y -- deno@2.9.6 task build --runtime=official
+      - run: npx -y -- deno@2.9.10 task demo
+      - run: npx -y -- deno@2.9.10 task test
+      - run: npx -y -- deno@2.9.10 task build --runtime=official
       - run: dist/hb demo

@@ -4,7 +4,7 @@
  *
  * deno.json maps "fast-check" to this file, so no property can run without the seed.
  */
-import fc from "fast-check/unseeded";
+import * as fc from "fast-check/unseeded";
 import { Random } from "../../src/base/random.ts";
 
 const DEFAULT_SEED = "10";

@@ -3,7 +3,7 @@
  * conda-forge's packages of Deno. Deno publishes no such list for its own builds.
  */
 import { gzipSync } from "node:zlib";
-import { parse } from "npm:deno-std@1.4.0/yaml/parse.js";
+import { parse } from "npm:deno-std@1.6.0/yaml/parse.js";
 import { wrapWords } from "../../src/cli/help/help.ts";
 import { exitWithError } from "../command.ts";
 import { formatSection, type LicenseSection } from "./section.ts";

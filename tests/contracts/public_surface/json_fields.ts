@@ -25,7 +25,7 @@ export function jsonFields(): string[] {
       types: [],
       paths: {
         valibot: declarations("valibot", /\.mjs$/, ".d.mts"),
-        hono: declarations("hono", /index\.js$/, "types/index.d.ts"),
+        hono: declarations("hono", /\.js$/, ".d.ts"),
       },
     },
   });

@@ -10,7 +10,7 @@
  * unreachable. Those heartbeats are recent enough if (1 − ε) / (1 + ε) ≥ (L + (D − L) / 2) / D.
  */
 import "../../support/pure.ts";
-import { assert, assertEquals } from "@std/assert";
+import { assert, assertEquals, assertRejects } from "@std/assert";
 import fc from "fast-check";
 import {
   type Absences,
@@ -146,14 +146,14 @@ function firstFault(drawn: World, rule: TakeoverRule, leasePart?: number): strin
 const never = (rule: TakeoverRule, leasePart?: number) =>
   fc.property(world, (drawn) => assertEquals(firstFault(drawn, rule, leasePart), null));
 
-Deno.test("under random network and host faults, no node takes over from a running node whose lease is still valid", () => {
-  fc.assert(never(actualRule), { numRuns: 300 });
+Deno.test("under random network and host faults, no node takes over from a running node whose lease is still valid", async () => {
+  await fc.assert(never(actualRule), { numRuns: 300 });
 });
 
-Deno.test("the lease simulation detects an unsafe takeover if the lease is lengthened to 95% of deadtime or more", () => {
+Deno.test("the lease simulation detects an unsafe takeover if the lease is lengthened to 95% of deadtime or more", async () => {
   for (const part of [0.95, 1.3]) {
-    const found = fc.check(never(actualRule, part), { numRuns: 400, endOnFailure: true });
-    assert(found.failed, `${part}`);
+    const run = () => fc.assert(never(actualRule, part), { numRuns: 400, endOnFailure: true });
+    await assertRejects(run, Error, "Property failed", `${part}`);
   }
 });
 

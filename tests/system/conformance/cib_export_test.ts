@@ -38,7 +38,7 @@ const EXAMPLES = [...Deno.readDirSync(FOLDER)].filter(({ name }) => name.endsWit
  * Random configurations. Their control characters are made printable, because XML cannot hold most
  * of them.
  */
-const GENERATED = fc.sample(arbitraryConfig, fuzzRuns(40))
+const GENERATED = (await fc.sample(arbitraryConfig, fuzzRuns(40)))
   .map((config, index) => [`configuration ${index}`, escapeUnprintableInData(config)] as const);
 
 /**

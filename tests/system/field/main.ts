@@ -35,23 +35,23 @@ function parseOptions(args: readonly string[]) {
   const reject = (problem: string): never => {
     throw new Refusal(`${problem}\n\n${USAGE}`);
   };
-  const values = ["vip", "slow", "hb"];
+  const values = ["vip", "slow", "hb"] as const;
   const given = parseArgs(args, {
     boolean: ["destroy"],
     string: [...values, "_"],
     collect: values,
-    alias: {},
     unknown: (argument, key) => key === undefined || reject(`unknown option ${argument}`),
   });
-  const [vip = "", slow = "1", hb] = values.map((name) => (given[name] as string[]).at(-1));
-  if (given._.length !== 2) reject("specify two hosts");
-  const invalid = explainInvalidDestination(given._);
+  const [vip = "", slow = "1", hb] = values.map((name) => given[name].at(-1));
+  const destinations = given._.map(String);
+  if (destinations.length !== 2) reject("specify two hosts");
+  const invalid = explainInvalidDestination(destinations);
   if (invalid !== null) reject(invalid);
   if (!isIPv4(vip)) reject("--vip needs an IPv4 address");
   if (!/^[1-9]\d?$/.test(slow)) reject("--slow needs a whole number from 1 to 99");
-  const isConfirmed = given["destroy"] === true;
+  const isConfirmed = given.destroy;
   if (!isConfirmed && !Deno.stdin.isTerminal()) reject("no terminal to confirm on; add --destroy");
-  return { destinations: given._, vip, slow: Number(slow), hb, isConfirmed };
+  return { destinations, vip, slow: Number(slow), hb, isConfirmed };
 }
 
 async function refuseUnsuitable(hosts: Field["hosts"]): Promise<void> {

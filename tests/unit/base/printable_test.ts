@@ -18,8 +18,8 @@ Deno.test("escapeUnprintable escapes control characters and keeps other Unicode 
   assertEquals(escapeUnprintable("Grüße, 漢字 🦀 \\n"), "Grüße, 漢字 🦀 \\n");
 });
 
-Deno.test("escapeUnprintable leaves no control characters, and changes nothing when applied again", () => {
-  fc.assert(fc.property(fc.oneof(hostileText, fc.string({ unit: "binary" })), (text) => {
+Deno.test("escapeUnprintable leaves no control characters, and changes nothing when applied again", async () => {
+  await fc.assert(fc.property(fc.oneof(hostileText, fc.string({ unit: "binary" })), (text) => {
     const shown = escapeUnprintable(text);
     assertNotMatch(shown, CONTROL_CHARACTERS);
     assertEquals(escapeUnprintable(shown), shown);
@@ -27,8 +27,8 @@ Deno.test("escapeUnprintable leaves no control characters, and changes nothing w
   }));
 });
 
-Deno.test("toEscapedJson returns JSON that has no control characters and parses back to the same data", () => {
-  fc.assert(fc.property(fc.dictionary(hostileText, fc.array(hostileText)), (data) => {
+Deno.test("toEscapedJson returns JSON that has no control characters and parses back to the same data", async () => {
+  await fc.assert(fc.property(fc.dictionary(hostileText, fc.array(hostileText)), (data) => {
     const json = toEscapedJson(data, 2);
     for (const line of json.split("\n")) assertNotMatch(line, CONTROL_CHARACTERS);
     assertEquals(JSON.parse(json), JSON.parse(JSON.stringify(data)));

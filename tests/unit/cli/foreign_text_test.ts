@@ -28,7 +28,7 @@ const COMMANDS = [
 
 Deno.test("error messages escape control characters in command-line arguments", () => {
   return fc.assert(
-    fc.asyncProperty(fc.constantFrom(...COMMANDS), hostileText, async (command, text) => {
+    fc.property(fc.constantFrom(...COMMANDS), hostileText, async (command, text) => {
       const scene = { documents: [statusDocumentOf()], files: { "/etc/hb/cluster.toml": text } };
       assertPlain(await linesOf([...command.split(" "), text], scene));
       assertPlain(await linesOf([text, command], scene));
@@ -38,7 +38,7 @@ Deno.test("error messages escape control characters in command-line arguments", 
 });
 
 Deno.test("an attribute value is printed on one line with its control characters escaped", () => {
-  return fc.assert(fc.asyncProperty(hostileText, async (text) => {
+  return fc.assert(fc.property(hostileText, async (text) => {
     const attributes = { transient: { x: text }, permanent: { x: text, [text]: text } };
     const own = localNodeView({ attributes: { ...attributes, utilization: {} } });
     const scene = { documents: [statusDocumentOf({ nodes: [own, peerView()] })] };
@@ -67,7 +67,7 @@ Deno.test("hb prints its own colours on a terminal, but escapes the sequences in
 Deno.test("control characters in names from a CIB are escaped", () => {
   const xmlOf = (text: string) =>
     [...text].map((one) => `&#x${one.codePointAt(0)?.toString(16)};`).join("");
-  return fc.assert(fc.asyncProperty(hostileText, async (text) => {
+  return fc.assert(fc.property(hostileText, async (text) => {
     // Removes the characters that XML 1.0 forbids, because no CIB can contain them.
     // deno-lint-ignore no-control-regex -- these are what it is there for
     const name = xmlOf(text.toWellFormed().replace(/[\0-\x08\v\f\x0e-\x1f]/g, ""));
@@ -88,7 +88,7 @@ Deno.test("control characters in names from a CIB are escaped", () => {
 });
 
 Deno.test("control characters in an agent's output are escaped", () => {
-  return fc.assert(fc.asyncProperty(hostileText, async (text) => {
+  return fc.assert(fc.property(hostileText, async (text) => {
     const runOperation = () => Promise.resolve(exitedOutcome(1, `ocf-exit-reason:${text}`));
     const runFence = () => Promise.resolve({ kind: "failed", why: text } as const);
     const changes = { runOperation, runFence };

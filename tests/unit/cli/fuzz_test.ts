@@ -26,7 +26,7 @@ Deno.test("hb simulate and hb explain never fail with an internal error on a ran
   );
   let good = 0;
   await fc.assert(
-    fc.asyncProperty(states, async (state) => {
+    fc.property(states, async (state) => {
       const files = { "c.toml": CONFIG, state };
       good += await run(["simulate", "c.toml", "--state", "state"], files) === 0 ? 1 : 0;
       await run(["explain", "web", "c.toml", "--state", "state"], files);
@@ -55,7 +55,7 @@ Deno.test("arbitrary arguments never cause an internal error", async () => {
     fc.constantFrom(...TRICKY_STRINGS).map((odd) => `--at=${odd}`),
   );
   await fc.assert(
-    fc.asyncProperty(fc.array(words, { maxLength: 6 }), async (args) => {
+    fc.property(fc.array(words, { maxLength: 6 }), async (args) => {
       await run(args, { "c.toml": CONFIG });
     }),
     fuzzRuns(500),

@@ -95,10 +95,10 @@ Deno.test("adding a third node to a two-node cluster weakens no guarantee", () =
   assertEquals(change({ nodes: 3 }, { ...BASE, nodes: 2 }).weaker, []);
 });
 
-Deno.test("diffConfigs requires all nodes to apply a change together if, and only if, it affects the quorum configuration", () => {
+Deno.test("diffConfigs requires all nodes to apply a change together if, and only if, it affects the quorum configuration", async () => {
   const isSilent = ({ problem, added, removed, together }: ConfigDifference) =>
     problem === null && [...added, ...removed, ...together].length === 0;
-  fc.assert(
+  await fc.assert(
     fc.property(arbitraryConfig, arbitraryConfig, (one, other) => {
       for (const key of Object.keys(one) as (keyof ClusterConfig)[]) {
         const mixed: ClusterConfig = { ...one, [key]: other[key] };
@@ -150,8 +150,8 @@ function* variantsOf(value: unknown, other: unknown): Iterable<unknown> {
   }
 }
 
-Deno.test("diffConfigs reports at least one change for any two different configurations", () => {
-  fc.assert(
+Deno.test("diffConfigs reports at least one change for any two different configurations", async () => {
+  await fc.assert(
     fc.property(arbitraryConfig, arbitraryConfig, (one, other) => {
       for (const variant of variantsOf(one, other)) {
         const { problem, added, removed, together, atOnce } = diffConfigs(

@@ -50,8 +50,8 @@ function assertRead(drawn: string): ConfigParseResult {
   return parsed;
 }
 
-Deno.test("any mutation of an example configuration parses or is rejected with source positions", () => {
-  fc.assert(
+Deno.test("any mutation of an example configuration parses or is rejected with source positions", async () => {
+  await fc.assert(
     fc.property(fc.oneof(...EXAMPLES.map(mutatedText)), (text) => void assertRead(text)),
     fuzzRuns(400),
   );
@@ -97,17 +97,20 @@ const tables = fc.tuple(headers, fc.array(fc.tuple(names, values), { maxLength: 
   [header, keys],
 ) => [header, ...keys.map(([name, value]) => `${name} = ${value}`)].join("\n"));
 
-Deno.test("arbitrary tables, keys and values parse or are rejected with source positions", () => {
+Deno.test("arbitrary tables, keys and values parse or are rejected with source positions", async () => {
   const files = fc.array(tables, { maxLength: 8 }).map((all) => all.join("\n"));
   const added = fc.tuple(fc.constantFrom(...EXAMPLES), files).map((texts) => texts.join("\n"));
-  fc.assert(fc.property(fc.oneof(files, added), (text) => void assertRead(text)), fuzzRuns(400));
+  await fc.assert(
+    fc.property(fc.oneof(files, added), (text) => void assertRead(text)),
+    fuzzRuns(400),
+  );
 });
 
 /**
  * Replacing only one value keeps the rest of the file valid, so the input reaches the checks that
  * relate several keys.
  */
-Deno.test("an example configuration with one value replaced parses or is rejected with source positions", () => {
+Deno.test("an example configuration with one value replaced parses or is rejected with source positions", async () => {
   const texts = fc.tuple(fc.constantFrom(...EXAMPLES), fc.nat(), values).map(
     ([text, at, value]) => {
       const places = [...text.matchAll(/(?<== ).+$/gm)];
@@ -116,12 +119,12 @@ Deno.test("an example configuration with one value replaced parses or is rejecte
       return text.slice(0, found.index) + value + text.slice(found.index + found[0].length);
     },
   );
-  fc.assert(fc.property(texts, (text) => void assertRead(text)), fuzzRuns(400));
+  await fc.assert(fc.property(texts, (text) => void assertRead(text)), fuzzRuns(400));
 });
 
-Deno.test("any mutated keys file parses or is rejected, and no message quotes a secret", () => {
+Deno.test("any mutated keys file parses or is rejected, and no message quotes a secret", async () => {
   const secret = "0123456789abcdef".repeat(4);
-  fc.assert(
+  await fc.assert(
     fc.property(mutatedText(`# keys\nk1 ${secret}\nk2 ${"f".repeat(64)}\n`), (text) => {
       const { keys, problems } = parseKeysFile(text, "keys");
       assertEquals(keys === null, problems.length > 0);

@@ -128,8 +128,8 @@ Deno.test("a resource with requires = quorum does not wait for fencing, so fenci
   assertEquals(guaranteeFor(hasty, "cut").strengthen[0], 'requires = "fencing" for vip');
 });
 
-Deno.test("adding a fence device never weakens a configuration's guarantees against split brain", () => {
-  fc.assert(fc.property(arbitraryConfig, (config) => {
+Deno.test("adding a fence device never weakens a configuration's guarantees against split brain", async () => {
+  await fc.assert(fc.property(arbitraryConfig, (config) => {
     const without = { ...config, fencing: { ...config.fencing, devices: [] } };
     for (const { fault, atMostOne } of guaranteesOf(without)) {
       assert(!atMostOne || guaranteeFor(config, fault).atMostOne, fault);
@@ -137,8 +137,8 @@ Deno.test("adding a fence device never weakens a configuration's guarantees agai
   }));
 });
 
-Deno.test("the guarantee table gives a reason for every fault, and a remedy if that fault can cause a split brain", () => {
-  fc.assert(fc.property(arbitraryConfig, (config) => {
+Deno.test("the guarantee table gives a reason for every fault, and a remedy if that fault can cause a split brain", async () => {
+  await fc.assert(fc.property(arbitraryConfig, (config) => {
     for (const { fault, atMostOne, because, strengthen } of guaranteesOf(config)) {
       assert(because !== "", fault);
       assert(atMostOne || strengthen.length > 0, fault);

@@ -46,8 +46,8 @@ Deno.test("the JSON Schema accepts every example", () => {
   }
 });
 
-Deno.test("the JSON Schema accepts generated configurations", () => {
-  fc.assert(
+Deno.test("the JSON Schema accepts generated configurations", async () => {
+  await fc.assert(
     fc.property(
       arbitraryConfig,
       (config) => assertEquals(rejectedPath(formatConfigAsToml(config)), null),

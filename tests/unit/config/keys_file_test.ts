@@ -74,7 +74,7 @@ Deno.test("a keys file without any key is rejected", () => {
   ]);
 });
 
-Deno.test("formatKeysFile and parseKeysFile round-trip", () => {
+Deno.test("formatKeysFile and parseKeysFile round-trip", async () => {
   const key: fc.Arbitrary<ClusterKey> = fc.record({
     id: fc.stringMatching(/^[A-Za-z0-9._-]{1,32}$/),
     secret: fc.uint8Array({ minLength: 16, maxLength: 64 }).map((bytes) => Uint8Array.from(bytes)),
@@ -84,7 +84,7 @@ Deno.test("formatKeysFile and parseKeysFile round-trip", () => {
     maxLength: 4,
     comparator: (one, other) => one.id === other.id || `${one.secret}` === `${other.secret}`,
   });
-  fc.assert(fc.property(keys, (some) => {
+  await fc.assert(fc.property(keys, (some) => {
     assertEquals(
       parseKeysFile(formatKeysFile(some as unknown as ClusterKeys), "keys").keys,
       some as unknown as ClusterKeys,

@@ -15,12 +15,12 @@ Deno.test("warntime defaults to half of deadtime, and initdead to twice deadtime
   assertEquals(timesOf("1s"), [500, 12_000]);
 });
 
-Deno.test("deadtime must be at least three times keepalive, and the default warntime lies between keepalive and deadtime", () => {
+Deno.test("deadtime must be at least three times keepalive, and the default warntime lies between keepalive and deadtime", async () => {
   const times = fc.record({
     keepalive: fc.integer({ min: 10, max: 2000 }),
     deadtime: fc.integer({ min: 50, max: 8000 }),
   });
-  fc.assert(fc.property(times, ({ keepalive, deadtime }) => {
+  await fc.assert(fc.property(times, ({ keepalive, deadtime }) => {
     const text = BASE.replace(/(warntime|initdead) = .*\n/g, "")
       .replace('"1s"', `"${keepalive}ms"`).replace('"10s"', `"${deadtime}ms"`);
     const { config, problems } = parseConfig(text, "");
@@ -180,7 +180,7 @@ Deno.test("a byte order mark and CRLF line endings do not affect parsing", () =>
 const GOOD = ["faults/base", "../../../config/constraints", "../../../config/postgresql", "fenced"];
 
 for (const name of GOOD) {
-  Deno.test(`parseConfig either rejects a randomly damaged ${name}.toml, or returns a configuration that survives printing and parsing`, () => {
+  Deno.test(`parseConfig either rejects a randomly damaged ${name}.toml, or returns a configuration that survives printing and parsing`, async () => {
     const good = Deno.readTextFileSync(new URL(`${name}.toml`, import.meta.url));
     const lines = good.split("\n");
     const shuffled = fc.shuffledSubarray(lines).map((some) => some.join("\n"));
@@ -193,7 +193,7 @@ for (const name of GOOD) {
       fc.string({ maxLength: 3 }),
     ).map(([at, some]) => good.slice(0, at) + some + good.slice(at + 1));
     const texts = fc.oneof(shuffled, without, cut, typo, fc.string({ unit: "binary" }));
-    fc.assert(
+    await fc.assert(
       fc.property(texts, (text) => {
         const { config, problems } = parseConfig(text, "");
         const isRefused = problems.some(({ severity }) => severity === "error");

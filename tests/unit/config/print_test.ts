@@ -10,8 +10,8 @@ import { arbitraryConfig } from "./arbitrary_config.ts";
 
 const DIGESTS = new ConfigDigests([{ id: "test", secret: new Uint8Array(32) }]);
 
-Deno.test("formatConfigAsToml and parseConfig round-trip", () => {
-  fc.assert(fc.property(arbitraryConfig, (config) => {
+Deno.test("formatConfigAsToml and parseConfig round-trip", async () => {
+  await fc.assert(fc.property(arbitraryConfig, (config) => {
     const { config: again, problems } = parseConfig(formatConfigAsToml(config), "printed.toml");
     const errors = problems.filter(({ severity }) => severity === "error").map(formatConfigProblem);
     assertEquals(errors, []);
@@ -19,8 +19,8 @@ Deno.test("formatConfigAsToml and parseConfig round-trip", () => {
   }));
 });
 
-Deno.test("the configuration digest does not depend on the order of keys, and is unchanged after printing and parsing", () => {
-  fc.assert(fc.property(arbitraryConfig, (config) => {
+Deno.test("the configuration digest does not depend on the order of keys, and is unchanged after printing and parsing", async () => {
+  await fc.assert(fc.property(arbitraryConfig, (config) => {
     const turned = Object.fromEntries(Object.entries(config).reverse()) as unknown as typeof config;
     assertEquals(DIGESTS.ofConfig(turned), DIGESTS.ofConfig(config));
     const { config: again } = parseConfig(formatConfigAsToml(config), "printed.toml");

@@ -143,15 +143,15 @@ Deno.test("a syntax error in a rule is reported with its offset and a correction
   ]);
 });
 
-Deno.test("printRule and parseRule round-trip", () => {
-  fc.assert(fc.property(arbitraryRule, (rule) => assertEquals(read(printRule(rule)), rule)));
+Deno.test("printRule and parseRule round-trip", async () => {
+  await fc.assert(fc.property(arbitraryRule, (rule) => assertEquals(read(printRule(rule)), rule)));
 });
 
-Deno.test("parseRule never throws on arbitrary text", () => {
+Deno.test("parseRule never throws on arbitrary text", async () => {
   const words = fc.array(
     fc.constantFrom("a", "lt", "1", "and", "or", "(", ")", "date", "in", "to", "2026-01-01", "'"),
   ).map((list) => list.join(" "));
-  fc.assert(fc.property(fc.oneof(words, fc.string({ unit: "binary" })), (text) => {
+  await fc.assert(fc.property(fc.oneof(words, fc.string({ unit: "binary" })), (text) => {
     parseRule(text);
   }));
 });

@@ -174,12 +174,12 @@ function property(
   name: string,
   make: (path: TomlPath, old: TomlValue, value: TomlValue, speller: Speller) => Trial | false,
 ): void {
-  Deno.test(name, () => {
-    fc.assert(
+  Deno.test(name, async () => {
+    await fc.assert(
       fc.property(
         tableOf(3),
         valueOf(2),
-        fc.infiniteStream(fc.noBias(fc.nat(5039))),
+        fc.iterator(fc.noBias(fc.nat(5039)), { minLength: Infinity }),
         (root, value, choices) => {
           const speller = new Speller(choices);
           const text = speller.file(root);

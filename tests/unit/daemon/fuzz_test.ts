@@ -41,7 +41,7 @@ const generations = fc.oneof(
 Deno.test("the daemon either loads a randomly corrupted state file or reports it as unusable, and never deletes it", async () => {
   let used = 0;
   await fc.assert(
-    fc.asyncProperty(texts, generations, async (text, stored) => {
+    fc.property(texts, generations, async (text, stored) => {
       const directory = await Deno.makeTempDir();
       try {
         await Deno.writeTextFile(`${directory}/state.json`, text);
@@ -75,9 +75,9 @@ async function filesIn(directory: string): Promise<readonly (readonly [string, s
   return found;
 }
 
-Deno.test("if a randomly corrupted state file is accepted, the resulting state is within bounds and can be saved and reread", () => {
+Deno.test("if a randomly corrupted state file is accepted, the resulting state is within bounds and can be saved and reread", async () => {
   let good = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(texts, (text) => {
       const read = readSavedState(text);
       if (!read.ok) return assert(read.problem !== "");
@@ -95,7 +95,7 @@ Deno.test("if a randomly corrupted state file is accepted, the resulting state i
   assert(good > 0);
 });
 
-Deno.test("a randomly corrupted lease file is either ignored or read as a valid lease", () => {
+Deno.test("a randomly corrupted lease file is either ignored or read as a valid lease", async () => {
   const directory = Deno.makeTempDirSync();
   const moment = fc.oneof(fc.constantFrom("never"), fc.nat());
   const left = fc.record({
@@ -109,7 +109,7 @@ Deno.test("a randomly corrupted lease file is either ignored or read as a valid 
   });
   const lines = left.map((one) => `b1 ${JSON.stringify(one)}\n`);
   try {
-    fc.assert(
+    await fc.assert(
       fc.property(lines.chain(mutatedText), (text) => {
         Deno.writeTextFileSync(`${directory}/lease`, text);
         const file = new LeaseFile(directory, "b1");

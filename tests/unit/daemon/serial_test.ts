@@ -19,8 +19,8 @@ libc();
 const bytes = fc.uint8Array({ minLength: 1, maxLength: 1400 });
 const text = (of: Uint8Array) => new TextDecoder("latin1").decode(of);
 
-Deno.test("framed datagrams are reassembled however the byte stream is split", () => {
-  fc.assert(
+Deno.test("framed datagrams are reassembled however the byte stream is split", async () => {
+  await fc.assert(
     fc.property(
       fc.array(bytes, { maxLength: 5 }),
       fc.integer({ min: 20, max: 1500 }),
@@ -40,8 +40,8 @@ Deno.test("framed datagrams are reassembled however the byte stream is split", (
   );
 });
 
-Deno.test("a serial link reassembles a fragmented datagram even if other datagrams arrive between its fragments", () => {
-  fc.assert(fc.property(bytes, bytes, fc.nat(), (long, short, which) => {
+Deno.test("a serial link reassembles a fragmented datagram even if other datagrams arrive between its fragments", async () => {
+  await fc.assert(fc.property(bytes, bytes, fc.nat(), (long, short, which) => {
     const pieces = encodeSerialFrames(long, 20);
     const [whole] = encodeSerialFrames(short) as [Uint8Array];
     const reader = new SerialFrameReader();
@@ -57,8 +57,8 @@ Deno.test("a serial link reassembles a fragmented datagram even if other datagra
   }));
 });
 
-Deno.test("after noise on a serial link, the receiver loses at most one datagram", () => {
-  fc.assert(fc.property(fc.uint8Array({ maxLength: 6000 }), bytes, (noise, datagram) => {
+Deno.test("after noise on a serial link, the receiver loses at most one datagram", async () => {
+  await fc.assert(fc.property(fc.uint8Array({ maxLength: 6000 }), bytes, (noise, datagram) => {
     const reader = new SerialFrameReader();
     reader.take(noise);
     const after = [...encodeSerialFrames(datagram), ...encodeSerialFrames(datagram)].flatMap((

@@ -18,8 +18,8 @@ const epoch: fc.Arbitrary<Epoch | null> = fc.option(
   { nil: null },
 );
 
-Deno.test("compareEpochs is a total order in which only identical epochs are equal", () => {
-  fc.assert(fc.property(epoch, epoch, epoch, (a, b, c) => {
+Deno.test("compareEpochs is a total order in which only identical epochs are equal", async () => {
+  await fc.assert(fc.property(epoch, epoch, epoch, (a, b, c) => {
     assertEquals(Math.sign(compareEpochs(a, b)), -Math.sign(compareEpochs(b, a)) + 0);
     assertEquals(compareEpochs(a, b) === 0, JSON.stringify(a) === JSON.stringify(b));
     if (compareEpochs(a, b) <= 0 && compareEpochs(b, c) <= 0) assert(compareEpochs(a, c) <= 0);

@@ -65,15 +65,17 @@ Deno.test("key file paths and very short secrets are not redacted", () => {
   assertEquals(redacted("no /etc/k, ab", { ssh_key: "/etc/k", password: "ab" }), "no /etc/k, ab");
 });
 
-Deno.test("a secret is redacted from any text, even if truncation leaves only part of the secret", () => {
+Deno.test("a secret is redacted from any text, even if truncation leaves only part of the secret", async () => {
   const word = fc.string({ minLength: 6, maxLength: 12, unit: fc.constantFrom(..."abcXYZ019-_") });
-  fc.assert(fc.property(word, fc.string(), fc.string(), fc.nat(5), (secret, before, after, cut) => {
-    const secrets = findSecretsInParams({ password: secret });
-    assert(!redactSecretsInText(before + secret + after, secrets).includes(secret));
-    const end = `${secret.slice(cut)} ${secret.slice(0, secret.length - cut)}`;
-    const left = redactSecretsInText(end, secrets, true);
-    if (secret.length - cut >= 3) assertEquals(left, "**** ****");
-  }));
+  await fc.assert(
+    fc.property(word, fc.string(), fc.string(), fc.nat(5), (secret, before, after, cut) => {
+      const secrets = findSecretsInParams({ password: secret });
+      assert(!redactSecretsInText(before + secret + after, secrets).includes(secret));
+      const end = `${secret.slice(cut)} ${secret.slice(0, secret.length - cut)}`;
+      const left = redactSecretsInText(end, secrets, true);
+      if (secret.length - cut >= 3) assertEquals(left, "**** ****");
+    }),
+  );
   assertEquals(redactSecretsInText("\uFFFDcret is wrong", ["s3cret"], true), "**** is wrong");
   assertEquals(redactSecretsInText("log in with s3c", ["s3cret"], true), "log in with ****");
 });

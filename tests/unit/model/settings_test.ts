@@ -27,8 +27,8 @@ const settings: fc.Arbitrary<RuntimeSettingsByKey> = fc.dictionary(
   )
 );
 
-Deno.test("mergeRuntimeSettings is commutative, associative and idempotent", () => {
-  fc.assert(fc.property(settings, settings, settings, (a, b, c) => {
+Deno.test("mergeRuntimeSettings is commutative, associative and idempotent", async () => {
+  await fc.assert(fc.property(settings, settings, settings, (a, b, c) => {
     assertEquals(mergeRuntimeSettings(a, b), mergeRuntimeSettings(b, a));
     assertEquals(
       mergeRuntimeSettings(mergeRuntimeSettings(a, b), c),
@@ -44,8 +44,8 @@ Deno.test("mergeRuntimeSettings is commutative, associative and idempotent", () 
   }));
 });
 
-Deno.test("a new value of a runtime setting replaces the value that the writing node had before, regardless of merge order", () => {
-  fc.assert(fc.property(settings, fc.nat({ max: 10 }), (seen, wall) => {
+Deno.test("a new value of a runtime setting replaces the value that the writing node had before, regardless of merge order", async () => {
+  await fc.assert(fc.property(settings, fc.nat({ max: 10 }), (seen, wall) => {
     const key = "standby/n1";
     const mine = withRuntimeSetting(seen, key, "on", asNodeName("n2"), wall);
     assertEquals(mergeRuntimeSettings(seen, mine)[key]?.value, "on");

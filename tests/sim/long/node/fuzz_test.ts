@@ -137,7 +137,7 @@ Deno.test("a node keeps working if it receives malformed messages that have a va
   const texts = anySample.chain((one) => mutatedText(JSON.stringify({ ...HEADER, ...one })));
   const bodies = fc.oneof({ weight: 9, arbitrary: data }, { weight: 1, arbitrary: texts });
   await fc.assert(
-    fc.asyncProperty(fc.boolean(), fc.array(bodies, { minLength: 10, maxLength: 30 }), async (
+    fc.property(fc.boolean(), fc.array(bodies, { minLength: 10, maxLength: 30 }), async (
       fromCoordinator,
       bodies,
     ) => {
@@ -191,7 +191,7 @@ Deno.test("if the saved state is corrupted at random, hb either rejects the stat
   );
   let good = 0;
   await fc.assert(
-    fc.asyncProperty(states, async (text) => {
+    fc.property(states, async (text) => {
       const saved = readSavedState(text);
       if (!saved.ok) return assert(saved.problem !== "");
       good += 1;

@@ -38,12 +38,12 @@ const picks = fc.array(fc.nat({ max: 5 }), { minLength: 1, maxLength: 5 });
  */
 const PICKS: readonly (readonly number[])[] = [[], [0], [1], [2], [0, 1, 2]];
 
-Deno.test("if every plan is executed completely, the planner eventually produces a plan with no actions", () => {
-  fc.assert(fc.property(cluster, (seed) => assertConverges(seed, [])), fuzzRuns(100));
+Deno.test("if every plan is executed completely, the planner eventually produces a plan with no actions", async () => {
+  await fc.assert(fc.property(cluster, (seed) => assertConverges(seed, [])), fuzzRuns(100));
 });
 
-Deno.test("if the DC computes a new plan after every action, it eventually reaches a plan with no actions", () => {
-  fc.assert(fc.property(cluster, picks, assertConverges), fuzzRuns(100));
+Deno.test("if the DC computes a new plan after every action, it eventually reaches a plan with no actions", async () => {
+  await fc.assert(fc.property(cluster, picks, assertConverges), fuzzRuns(100));
 });
 
 const REGRESSION_SEEDS = [

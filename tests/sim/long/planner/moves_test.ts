@@ -90,10 +90,10 @@ function arrives(seed: number, which: number, picks: readonly number[]): boolean
 const PICKS = fc.array(fc.nat({ max: 5 }), { minLength: 1, maxLength: 5 });
 const SEEDS = fc.noShrink(fc.integer({ min: 1, max: 2 ** 31 }));
 
-Deno.test("hb move puts a resource on the same node, no matter how often the DC computes a new plan", () => {
+Deno.test("hb move puts a resource on the same node, no matter how often the DC computes a new plan", async () => {
   let arrived = 0;
   const options = fuzzRuns(100);
-  fc.assert(
+  await fc.assert(
     fc.property(SEEDS, fc.nat({ max: 20 }), PICKS, (seed, which, picks) => {
       if (arrives(seed, which, picks)) arrived += 1;
     }),

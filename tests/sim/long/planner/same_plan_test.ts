@@ -103,9 +103,12 @@ function assertSamePlan(input: ScheduleInput, known = input): number {
 
 const drawn = fc.noShrink(fc.integer({ min: 1, max: 2 ** 31 }));
 
-function forDrawnClusters(count: number, compare: (input: ScheduleInput) => number): void {
+async function forDrawnClusters(
+  count: number,
+  compare: (input: ScheduleInput) => number,
+): Promise<void> {
   let actions = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(drawn, (seed) => {
       const input = randomCluster(seed);
       if (input !== null) actions += compare(input);
@@ -115,12 +118,12 @@ function forDrawnClusters(count: number, compare: (input: ScheduleInput) => numb
   assert(actions > count, `only ${actions} actions were compared`);
 }
 
-Deno.test("hb simulate matches the daemon's plan for random clones and constraints", () => {
-  forDrawnClusters(300, assertSamePlan);
+Deno.test("hb simulate matches the daemon's plan for random clones and constraints", async () => {
+  await forDrawnClusters(300, assertSamePlan);
 });
 
-Deno.test("hb simulate treats a resource as stopped if no node has reported its state", () => {
-  forDrawnClusters(100, (input) => {
+Deno.test("hb simulate treats a resource as stopped if no node has reported its state", async () => {
+  await forDrawnClusters(100, (input) => {
     const resources = Object.fromEntries(
       configuredInstancesOf(input.config).map(({ resource }) => [resource.id, STOPPED]),
     );
@@ -131,10 +134,10 @@ Deno.test("hb simulate treats a resource as stopped if no node has reported its 
   });
 });
 
-Deno.test("the simulation matches the daemon's plan after a node is fenced", () => {
+Deno.test("the simulation matches the daemon's plan after a node is fenced", async () => {
   const { fencing } = parseScheduleScenario(["fencing", "n1:", "n2:", "n3:", "n4:"]).config;
   const lost = { standing: "unclean", unclean: { kind: "silent" } } as const;
-  forDrawnClusters(
+  await forDrawnClusters(
     100,
     (input) =>
       assertSamePlan(
@@ -144,8 +147,8 @@ Deno.test("the simulation matches the daemon's plan after a node is fenced", () 
   );
 });
 
-Deno.test("hb simulate matches the daemon's plan if resources have failed, run on several nodes or have pending operations", () => {
-  fc.assert(
+Deno.test("hb simulate matches the daemon's plan if resources have failed, run on several nodes or have pending operations", async () => {
+  await fc.assert(
     fc.property(arbitraryScheduleInput(false), (input) => void assertSamePlan(input)),
     fuzzRuns(300),
   );

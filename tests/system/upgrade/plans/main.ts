@@ -22,8 +22,6 @@ import { currentPlanner, plannerOf } from "./planners.ts";
 const args = parseArgs(Deno.args, {
   string: ["random", "filter"],
   boolean: ["verbose"],
-  collect: [],
-  alias: {},
   unknown: (word) => !word.startsWith("-") || exitWithError(`Unknown option: ${word}`),
 });
 const count = Number(args.random ?? 100);

@@ -130,16 +130,16 @@ function violationOf(seed: number, fault: PlantedArbiterBug | null): string | nu
   return contest.violations[0] ?? null;
 }
 
-Deno.test("under random faults, a node uses the arbiter's vote no sooner than ¼ ttl after the previous owner stopped using it", () => {
+Deno.test("under random faults, a node uses the arbiter's vote no sooner than ¼ ttl after the previous owner stopped using it", async () => {
   const seeds = fc.integer({ min: 0, max: 2 ** 31 });
-  fc.assert(fc.property(seeds, (seed) => assertEquals(violationOf(seed, null), null)), {
+  await fc.assert(fc.property(seeds, (seed) => assertEquals(violationOf(seed, null), null)), {
     numRuns: 60,
   });
 });
 
-Deno.test("once random faults end, exactly one of the competing nodes acquires the arbiter's vote within a bounded time", () => {
+Deno.test("once random faults end, exactly one of the competing nodes acquires the arbiter's vote within a bounded time", async () => {
   const seeds = fc.integer({ min: 0, max: 2 ** 31 });
-  fc.assert(
+  await fc.assert(
     fc.property(seeds, (seed) => {
       const contest = new ArbiterSimulation(2 + seed % 2, seed, TROUBLE);
       for (const node of contest.nodes) contest.want(node, true);

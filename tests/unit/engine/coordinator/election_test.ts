@@ -197,13 +197,13 @@ Deno.test("a node does not try to become DC while its peer follows a DC that the
   );
 });
 
-Deno.test("connected nodes converge on one DC from any initial state", () => {
+Deno.test("connected nodes converge on one DC from any initial state", async () => {
   const start = fc.record({
     highest: fc.nat({ max: 5 }),
     claims: fc.boolean(),
     generation: fc.integer({ min: 1, max: 3 }),
   });
-  fc.assert(fc.property(fc.array(start, { minLength: 2, maxLength: 5 }), (starts) => {
+  await fc.assert(fc.property(fc.array(start, { minLength: 2, maxLength: 5 }), (starts) => {
     const names = nodes(starts.length);
     type ElectionState = Pick<DcElectionInput, "accepted" | "highest" | "leading"> & {
       coordinator: NodeName | null;

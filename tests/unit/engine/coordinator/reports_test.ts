@@ -116,10 +116,10 @@ Deno.test("PeerReportStore.current returns null if the stored report is from ano
   assertEquals(reports.current(N1, 1, 5), null);
 });
 
-Deno.test("after incremental reports are lost or reordered, one full report brings the stored report up to date", () => {
+Deno.test("after incremental reports are lost or reordered, one full report brings the stored report up to date", async () => {
   const change = fc.tuple(fc.constantFrom("a", "b", "c"), fc.nat({ max: 3 }));
   const travels = fc.array(fc.record({ lost: fc.boolean(), delay: fc.nat({ max: 3 }) }));
-  fc.assert(fc.property(fc.array(change, { maxLength: 20 }), travels, (changes, travels) => {
+  await fc.assert(fc.property(fc.array(change, { maxLength: 20 }), travels, (changes, travels) => {
     const reports = new PeerReportStore();
     const truth: Record<string, number> = {};
     const whole = (version: number) => message(0, version, truth);

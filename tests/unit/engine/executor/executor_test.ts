@@ -239,7 +239,7 @@ const ORDERS = [
   "migrate_from",
 ] as const;
 
-Deno.test("under random input, the executor never runs two operations of one resource concurrently or reuses an operation id", () => {
+Deno.test("under random input, the executor never runs two operations of one resource concurrently or reuses an operation id", async () => {
   const command = fc.oneof(
     fc.record({ kind: fc.constant("order"), id: fc.constantFrom("a", "b"), serial: fc.nat(30) }),
     fc.record({ kind: fc.constant("end"), which: fc.nat(), outcome: fc.nat(3) }),
@@ -247,7 +247,7 @@ Deno.test("under random input, the executor never runs two operations of one res
     fc.record({ kind: fc.constantFrom("release", "cleanUp", "remove", "restore", "orphan") }),
   ) as fc.Arbitrary<Record<string, never> & { kind: string }>;
   const outcomes = [OK, ERROR, NOT_RUNNING, NOT_INSTALLED];
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(command, { maxLength: 60 }), (commands) => {
       const timed = (id: string) => dummyResource(id, { failureTimeout: 5000 });
       const rig = new ExecutorRig([timed("a"), timed("b")]);

@@ -184,10 +184,10 @@ Deno.test('if a temporary error prevents hb from spawning a probe, the result is
   assertEquals([verdict, severity], ["failed", "soft"]);
 });
 
-Deno.test("for any agent exit status and output, interpretAgentOutcome returns a valid result and a one-line reason", () => {
+Deno.test("for any agent exit status and output, interpretAgentOutcome returns a valid result and a one-line reason", async () => {
   const agents = ["hb:vip", OCF, "lsb:a", "systemd:a", "heartbeat:a"].map((a) => resource(a).agent);
   const actions: AgentAction[] = ["probe", "start", "stop", "monitor", "announce"];
-  fc.assert(fc.property(
+  await fc.assert(fc.property(
     fc.constantFrom(...agents),
     fc.constantFrom(...actions),
     fc.integer({ min: 0, max: 255 }),

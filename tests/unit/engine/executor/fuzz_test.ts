@@ -20,7 +20,7 @@ const XML = `<?xml version="1.0"?>
 <action name="reload-agent" timeout="20"/></actions>
 </resource-agent>`;
 
-Deno.test("parseAgentMetadataXml parses arbitrary input or returns an error message", () => {
+Deno.test("parseAgentMetadataXml parses arbitrary input or returns an error message", async () => {
   let good = 0;
   const texts = fc.oneof(
     { weight: 9, arbitrary: mutatedText(XML) },
@@ -35,7 +35,7 @@ Deno.test("parseAgentMetadataXml parses arbitrary input or returns an error mess
       ),
     },
   );
-  fc.assert(
+  await fc.assert(
     fc.property(texts, (xml) => {
       const metadata = parseAgentMetadataXml(xml);
       if (!metadata.ok) return assert(metadata.problem.startsWith("Cannot read the agent's"));

@@ -40,8 +40,9 @@ const devices: fc.Arbitrary<readonly FenceDeviceConfig[]> = fc.array(
   { minLength: 1, maxLength: 4 },
 ).map((drawn) => drawn.map((each, at) => device(`d${at}`, each)));
 
-const behaviours = fc.infiniteStream(
+const behaviours = fc.iterator(
   fc.constantFrom<DeviceBehaviour>("does", "does", "fails", "hangs", "doesAndFails"),
+  { minLength: Infinity },
 );
 
 type Happening =
@@ -172,9 +173,9 @@ function play(
   return cluster;
 }
 
-Deno.test("a node counts as fenced only after every device of one fencing level has confirmed the fencing", () => {
+Deno.test("a node counts as fenced only after every device of one fencing level has confirmed the fencing", async () => {
   let confirmations = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(
       devices,
       behaviours,
@@ -206,8 +207,8 @@ Deno.test("a node counts as fenced only after every device of one fencing level 
   assert(confirmations > 20, `${confirmations} fence confirmations`);
 });
 
-Deno.test("a fence device runs one operation at a time, only allowed nodes use it, and no node fences itself", () => {
-  fc.assert(fc.property(
+Deno.test("a fence device runs one operation at a time, only allowed nodes use it, and no node fences itself", async () => {
+  await fc.assert(fc.property(
     devices,
     behaviours,
     fc.array(happening, { maxLength: 40 }),
@@ -225,8 +226,8 @@ Deno.test("a fence device runs one operation at a time, only allowed nodes use i
   ));
 });
 
-Deno.test("fencing succeeds within 200 seconds after the devices recover", () => {
-  fc.assert(fc.property(
+Deno.test("fencing succeeds within 200 seconds after the devices recover", async () => {
+  await fc.assert(fc.property(
     devices,
     behaviours,
     fc.array(happening, { maxLength: 20 }),

@@ -269,9 +269,9 @@ Deno.test("if deadtime changes, the recorded longest gap between a peer's heartb
   assertEquals(node.membership.longestGap(N2, asInstant(900)), 0);
 });
 
-Deno.test("the membership timer always advances its deadline when it fires, so it cannot cause a busy loop", () => {
+Deno.test("the membership timer always advances its deadline when it fires, so it cannot cause a busy loop", async () => {
   const arrivalTime = fc.double({ min: 0, max: 5000, noNaN: true });
-  fc.assert(fc.property(fc.array(arrivalTime, { minLength: 1, maxLength: 8 }), (moments) => {
+  await fc.assert(fc.property(fc.array(arrivalTime, { minLength: 1, maxLength: 8 }), (moments) => {
     const node = new MembershipHarness();
     moments.toSorted((a, b) => a - b).forEach((at, index) => {
       node.membership.noteSent(index, asInstant(at));

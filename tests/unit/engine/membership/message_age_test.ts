@@ -35,22 +35,24 @@ function ages(
   });
 }
 
-Deno.test("a constant network delay adds nothing to a message's estimated age, even with a 5% clock rate error", () => {
-  fc.assert(fc.property(gaps, rate, rate, (gaps, sender, receiver) => {
+Deno.test("a constant network delay adds nothing to a message's estimated age, even with a 5% clock rate error", async () => {
+  await fc.assert(fc.property(gaps, rate, rate, (gaps, sender, receiver) => {
     const most = Math.max(...ages(gaps, sender, receiver, () => 5));
     assert(most < 0.001, `${most}`);
   }));
 });
 
-Deno.test("a delayed message's estimated age matches its delay, within the clock drift", () => {
-  fc.assert(fc.property(gaps, rate, rate, fc.nat({ max: 5000 }), (gaps, sender, receiver, held) => {
-    const all = ages(gaps, sender, receiver, (at) => at === gaps.length - 1 ? held : 0);
-    const age = all.at(-1) ?? 0;
-    if (gaps.length === 1) return assertEquals(age, 0, "the first cannot be dated");
-    const last = gaps.at(-1) ?? 0;
-    assert(age <= held * 1.06 + 0.001, `${age} of ${held}`);
-    assert(age >= held * 0.75 - 0.25 * (last + held) - 0.001, `${age} of ${held} after ${last}`);
-  }));
+Deno.test("a delayed message's estimated age matches its delay, within the clock drift", async () => {
+  await fc.assert(
+    fc.property(gaps, rate, rate, fc.nat({ max: 5000 }), (gaps, sender, receiver, held) => {
+      const all = ages(gaps, sender, receiver, (at) => at === gaps.length - 1 ? held : 0);
+      const age = all.at(-1) ?? 0;
+      if (gaps.length === 1) return assertEquals(age, 0, "the first cannot be dated");
+      const last = gaps.at(-1) ?? 0;
+      assert(age <= held * 1.06 + 0.001, `${age} of ${held}`);
+      assert(age >= held * 0.75 - 0.25 * (last + held) - 0.001, `${age} of ${held} after ${last}`);
+    }),
+  );
 });
 
 Deno.test("estimateMessageAge keeps detecting a 2 s delay if several consecutive messages have that delay", () => {

@@ -85,8 +85,8 @@ Deno.test("a configuration reload keeps the reachability state of each ping node
   assertEquals(gate.pings.states, {});
 });
 
-Deno.test("for any pattern of replies, at least half of deadping passes between two state changes of a ping node", () => {
-  fc.assert(
+Deno.test("for any pattern of replies, at least half of deadping passes between two state changes of a ping node", async () => {
+  await fc.assert(
     fc.property(fc.array(fc.integer({ min: 1, max: 15_000 }), { maxLength: 60 }), (gaps) => {
       const gate = new Gate();
       const changes: number[] = [];

@@ -77,13 +77,13 @@ Deno.test("the node of a single-node cluster always has a lease", () => {
   assertEquals(leaseLostAfter(1, () => {}), null);
 });
 
-Deno.test("with three or five nodes, no node has a lease while a majority considers it dead", () => {
+Deno.test("with three or five nodes, no node has a lease while a majority considers it dead", async () => {
   const step = fc.record({
     run: fc.integer({ min: 1, max: 3000 }),
     cuts: fc.array(fc.tuple(fc.nat({ max: 4 }), fc.nat({ max: 4 })), { maxLength: 12 }),
     heal: fc.boolean(),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.constantFrom(3, 5),
       fc.integer({ min: 1, max: 300 }),
@@ -115,9 +115,9 @@ Deno.test("with three or five nodes, no node has a lease while a majority consid
   );
 });
 
-Deno.test("with two nodes and a one-way link, a node has no lease while its peer considers it dead", () => {
+Deno.test("with two nodes and a one-way link, a node has no lease while its peer considers it dead", async () => {
   const step = fc.tuple(fc.integer({ min: 1, max: 4000 }), fc.boolean());
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: 100 }), fc.array(step), (delay, steps) => {
       const cluster = new MembershipCluster(2, delay);
       const [n1, n2] = [cluster.names[0]!, cluster.names[1]!];

@@ -10,9 +10,9 @@ import { configWithVotes } from "./voters.ts";
 
 const quorate = (here: number, of: number) => hasQuorum({ here, of, survivor: false });
 
-Deno.test("two partitions never both have quorum, for any distribution of votes", () => {
+Deno.test("two partitions never both have quorum, for any distribution of votes", async () => {
   const voter = fc.record({ votes: fc.nat({ max: 9 }), part: fc.nat({ max: 2 }) });
-  fc.assert(fc.property(fc.array(voter, { minLength: 1, maxLength: 12 }), (all) => {
+  await fc.assert(fc.property(fc.array(voter, { minLength: 1, maxLength: 12 }), (all) => {
     const sum = (part: number | null) =>
       all.reduce(
         (total, each) => part === null || each.part === part ? total + each.votes : total,

@@ -103,8 +103,8 @@ function withoutMovesDone(input: ScheduleInput): ScheduleInput {
   return { ...input, moves: Object.fromEntries(moves) };
 }
 
-Deno.test("the scheduler produces a valid plan for every randomly generated cluster state", () => {
-  fc.assert(
+Deno.test("the scheduler produces a valid plan for every randomly generated cluster state", async () => {
+  await fc.assert(
     fc.property(arbitraryScheduleInput(false), (input) => {
       assertEquals(planViolations(computePlan(input), input), []);
     }),
@@ -112,8 +112,8 @@ Deno.test("the scheduler produces a valid plan for every randomly generated clus
   );
 });
 
-Deno.test("a group member stops only after the later members on its node", () => {
-  fc.assert(
+Deno.test("a group member stops only after the later members on its node", async () => {
+  await fc.assert(
     fc.property(arbitraryScheduleInput(false), (input) => {
       const plan = computePlan(input);
       for (const { kind, resource, node, after, id } of plan.actions) {
@@ -141,9 +141,9 @@ Deno.test("a group member stops only after the later members on its node", () =>
   );
 });
 
-Deno.test("after a plan is executed completely, the scheduler computes no further actions", () => {
+Deno.test("after a plan is executed completely, the scheduler computes no further actions", async () => {
   const picks = fc.array(fc.nat(), { minLength: 60, maxLength: 60 });
-  fc.assert(
+  await fc.assert(
     fc.property(arbitraryScheduleInput(true), picks, (first, order) => {
       const input = withFencesDone(first);
       // If `auto_failback` or ping nodes are configured, skip inputs with a requested move or a
@@ -182,12 +182,12 @@ function withFencesDone(input: ScheduleInput): ScheduleInput {
   return fences.length === 0 ? input : withFencesDone(after(input, [], ready));
 }
 
-Deno.test("if each plan is only partly executed, the scheduler still produces valid plans and eventually converges", () => {
+Deno.test("if each plan is only partly executed, the scheduler still produces valid plans and eventually converges", async () => {
   const rounds = fc.array(fc.array(fc.nat(), { minLength: 1, maxLength: 4 }), {
     minLength: 60,
     maxLength: 60,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(arbitraryScheduleInput(true), rounds, (first, rounds) => {
       let input = first;
       const planTexts: string[] = [];
@@ -205,8 +205,8 @@ Deno.test("if each plan is only partly executed, the scheduler still produces va
   );
 });
 
-Deno.test("after the plan for a healthy cluster is executed, each resource or group runs only on the node that the plan chose", () => {
-  fc.assert(
+Deno.test("after the plan for a healthy cluster is executed, each resource or group runs only on the node that the plan chose", async () => {
+  await fc.assert(
     fc.property(arbitraryHealthyInput, (input) => {
       const plan = computePlan(input);
       const finalState = after(input, plan.actions);
@@ -223,12 +223,12 @@ Deno.test("after the plan for a healthy cluster is executed, each resource or gr
   );
 });
 
-Deno.test("if no scores are tied, reversing the order of nodes and resources in the configuration produces the same plan", () => {
+Deno.test("if no scores are tied, reversing the order of nodes and resources in the configuration produces the same plan", async () => {
   const shortly = ({ actions, placements }: TransitionPlan) => ({
     actions: actions.map(({ id, after }) => `${id} after ${[...after].sort()}`).sort(),
     places: placements.map(({ unit, node }) => `${unit} on ${node}`).sort(),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(arbitraryHealthyInput, (input) => {
       const units = input.units.toReversed();
       const nodes = input.nodes.toReversed();

@@ -30,9 +30,11 @@ const anyLevels: fc.Arbitrary<SupportedProtocolLevels> = fc.tuple(
 )
   .map(([lowest, more]) => ({ lowest, highest: lowest + more }));
 
-Deno.test("a node uses the highest protocol level that it and all its peers are known to support", () => {
+const [HEARTBEAT] = await fc.sample(messages.keepalive, { numRuns: 1 });
+
+Deno.test("a node uses the highest protocol level that it and all its peers are known to support", async () => {
   const echoes = fc.array(fc.tuple(fc.constantFrom(...NAMES), anyLevels, fc.boolean()));
-  fc.assert(fc.property(anyLevels, echoes, (own, heartbeats) => {
+  await fc.assert(fc.property(anyLevels, echoes, (own, heartbeats) => {
     const peers = others(N1);
     const common = new ProtocolLevelNegotiation(own, peers);
     const last = new Map<NodeName, number>();
@@ -46,8 +48,8 @@ Deno.test("a node uses the highest protocol level that it and all its peers are 
   }));
 });
 
-Deno.test("haveCommonProtocolLevel is true only if two ranges of protocol levels overlap, in either argument order", () => {
-  fc.assert(fc.property(anyLevels, anyLevels, (one, other) => {
+Deno.test("haveCommonProtocolLevel is true only if two ranges of protocol levels overlap, in either argument order", async () => {
+  await fc.assert(fc.property(anyLevels, anyLevels, (one, other) => {
     const shared = [1, 2, 3, 4, 5, 6, 7].some((level) =>
       [one, other].every(({ lowest, highest }) => lowest <= level && level <= highest)
     );
@@ -89,7 +91,7 @@ class CodecCluster {
   /** Broadcasts a heartbeat, and returns how many peers decoded it. */
   broadcast(from: NodeName, isVerified = true): number {
     const { release } = this.of(from);
-    const message = { ...fc.sample(messages.keepalive, { numRuns: 1 })[0], release };
+    const message = { ...HEARTBEAT, release };
     const datagrams = this.of(from).write({
       to: null,
       at: 7,
@@ -125,9 +127,9 @@ Deno.test("a new protocol level is used only after all nodes have advertised it"
   assertEquals(cluster.levels, [2, 2, 2]);
 });
 
-Deno.test("every node can decode every heartbeat, regardless of the order in which nodes are upgraded and downgraded", () => {
+Deno.test("every node can decode every heartbeat, regardless of the order in which nodes are upgraded and downgraded", async () => {
   const restart = fc.record({ who: fc.constantFrom(N1, N2, N3), own: fc.constantFrom(OLD, NEW) });
-  fc.assert(fc.property(fc.array(restart, { maxLength: 12 }), (restarts) => {
+  await fc.assert(fc.property(fc.array(restart, { maxLength: 12 }), (restarts) => {
     const cluster = new CodecCluster({ n1: OLD, n2: OLD, n3: OLD });
     cluster.broadcastAll();
     for (const [at, { who, own }] of restarts.entries()) {

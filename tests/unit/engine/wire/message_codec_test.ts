@@ -95,8 +95,8 @@ function long(parts: number, mark = "x"): ReportMessage {
   };
 }
 
-Deno.test("any message survives a round trip through the codec, with or without encryption", () => {
-  fc.assert(fc.property(anyMessage, fc.boolean(), (message, isSecret) => {
+Deno.test("any message survives a round trip through the codec, with or without encryption", async () => {
+  await fc.assert(fc.property(anyMessage, fc.boolean(), (message, isSecret) => {
     const receiver = receiverTrustingA();
     const read = written(isSecret ? encryptingCodec() : codecOf(), message).map((datagram) =>
       receiver.read(datagram, ETH0)
@@ -144,12 +144,12 @@ function checkEachByte(datagram: Uint8Array): void {
   assertEquals(problem(receiver, datagram), null, "and the datagram itself is still good");
 }
 
-Deno.test("the codec rejects random bytes without throwing", () => {
+Deno.test("the codec rejects random bytes without throwing", async () => {
   const receiver = codecOf(B);
   const garbage = fc.uint8Array({ maxLength: 400 });
-  fc.assert(fc.property(garbage, (bytes) => assert(!receiver.read(bytes, ETH0).ok)));
+  await fc.assert(fc.property(garbage, (bytes) => assert(!receiver.read(bytes, ETH0).ok)));
   const almost = garbage.map((bytes) => Uint8Array.of(0x48, 0x42, 1, ...bytes));
-  fc.assert(fc.property(almost, (bytes) => assert(!receiver.read(bytes, ETH0).ok)));
+  await fc.assert(fc.property(almost, (bytes) => assert(!receiver.read(bytes, ETH0).ok)));
 });
 
 Deno.test("each kind of invalid datagram is rejected with its own reason", () => {
@@ -306,13 +306,13 @@ Deno.test("key rotation loses no message, because the first key signs and all ke
   assertEquals(problem(b, one(codecOf(A, 2, [OLD]))), "unknownKey");
 });
 
-Deno.test("a long message is reassembled from reordered, duplicated and interleaved fragments", () => {
+Deno.test("a long message is reassembled from reordered, duplicated and interleaved fragments", async () => {
   const sender = codecOf();
   const two = [long(2, "x"), long(3, "y")] as const;
   const parts = two.map((message) => written(sender, message));
   assertEquals(parts.map((each) => each.length), [2, 3]);
   assert(parts.flat().every(({ length }) => length <= 1232));
-  fc.assert(fc.property(
+  await fc.assert(fc.property(
     fc.shuffledSubarray([...parts.flat(), ...parts.flat()], { minLength: 10 }),
     (order) => {
       const receiver = receiverTrustingA();

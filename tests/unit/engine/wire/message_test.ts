@@ -24,9 +24,9 @@ const readMessage = (text: string) => {
 };
 
 for (const [kind, arbitrary] of Object.entries(sentMessages)) {
-  Deno.test(`a ${kind} message is unchanged after encoding and decoding in every protocol version`, () => {
+  Deno.test(`a ${kind} message is unchanged after encoding and decoding in every protocol version`, async () => {
     const level = fc.integer({ min: PROTOCOL_LEVELS.lowest, max: PROTOCOL_LEVELS.highest });
-    fc.assert(fc.property(addressedMessageOf(arbitrary), level, (addressed, written) => {
+    await fc.assert(fc.property(addressedMessageOf(arbitrary), level, (addressed, written) => {
       assertEquals(decodeMessage(encodeMessage(addressed, written), PROTOCOL_LEVELS), {
         ok: true,
         value: addressed,
@@ -39,15 +39,15 @@ for (const [kind, arbitrary] of Object.entries(sentMessages)) {
 const onWire = (message: DecodedPeerMessage): Record<string, unknown> =>
   JSON.parse(new TextDecoder().decode(encodeMessage({ to: null, at: 5, message }, 1)));
 
-Deno.test("the decoder ignores unknown fields anywhere in a message, so that a newer hb can add fields", () => {
-  fc.assert(fc.property(anyMessage, (message) => {
+Deno.test("the decoder ignores unknown fields anywhere in a message, so that a newer hb can add fields", async () => {
+  await fc.assert(fc.property(anyMessage, (message) => {
     const more = decoded(JSON.stringify(withUnknownFields(onWire(message))));
     assertEquals(more, { ok: true, value: { to: null, at: 5, message } });
   }));
 });
 
-Deno.test("a node's report that lists unreachable nodes is still decoded if a newer hb has added unknown fields", () => {
-  fc.assert(fc.property(messages.report, (message) => {
+Deno.test("a node's report that lists unreachable nodes is still decoded if a newer hb has added unknown fields", async () => {
+  await fc.assert(fc.property(messages.report, (message) => {
     assert(message.kind === "report");
     const report = { ...message.report, unreachable: { n1: 3 } };
     assertEquals(refusal(JSON.stringify(withUnknownFields(onWire({ ...message, report })))), null);
@@ -64,8 +64,8 @@ const OPTIONAL_DEFAULTS = {
   lost: [],
 };
 
-Deno.test("heartbeat fields that an older hb omits get their default values", () => {
-  fc.assert(fc.property(messages.keepalive, (message) => {
+Deno.test("heartbeat fields that an older hb omits get their default values", async () => {
+  await fc.assert(fc.property(messages.keepalive, (message) => {
     const { lost: _, ...defaults } = OPTIONAL_DEFAULTS;
     const none = Object.fromEntries(Object.keys(defaults).map((key) => [key, undefined]));
     const less = { ...onWire(message), ...none };
@@ -77,8 +77,8 @@ Deno.test("heartbeat fields that an older hb omits get their default values", ()
   }));
 });
 
-Deno.test("a message is rejected if a required field is missing", () => {
-  fc.assert(fc.property(anyMessage, fc.nat(), (message, which) => {
+Deno.test("a message is rejected if a required field is missing", async () => {
+  await fc.assert(fc.property(anyMessage, fc.nat(), (message, which) => {
     const whole = onWire(message);
     const keys = Object.keys(whole).filter((key) => !(key in OPTIONAL_DEFAULTS));
     const { [keys[which % keys.length] ?? ""]: _, ...less } = whole;
@@ -86,8 +86,8 @@ Deno.test("a message is rejected if a required field is missing", () => {
   }));
 });
 
-Deno.test("a message with an unknown enum value is rejected, so adding a value requires a new protocol version", () => {
-  fc.assert(fc.property(messages.keepalive, messages.instruct, (keepalive, instruct) => {
+Deno.test("a message with an unknown enum value is rejected, so adding a value requires a new protocol version", async () => {
+  await fc.assert(fc.property(messages.keepalive, messages.instruct, (keepalive, instruct) => {
     assertEquals(
       refusal(JSON.stringify({ ...HEADER, ...keepalive, phase: "dreaming" })),
       "malformed",
@@ -97,9 +97,9 @@ Deno.test("a message with an unknown enum value is rejected, so adding a value r
   }));
 });
 
-Deno.test("a message is decoded only if the receiver supports its protocol version", () => {
+Deno.test("a message is decoded only if the receiver supports its protocol version", async () => {
   const known = { lowest: 2, highest: 4 };
-  fc.assert(
+  await fc.assert(
     fc.property(
       addressedMessageOf(anyMessage),
       fc.integer({ min: 1, max: 6 }),
@@ -115,8 +115,8 @@ Deno.test("a message is decoded only if the receiver supports its protocol versi
   assertEquals(refusal(JSON.stringify({ ...HEADER, kind: "want", level: 0 })), "malformed");
 });
 
-Deno.test("if a message cannot be decoded, the error still includes any readable timestamp and sender version", () => {
-  fc.assert(fc.property(messages.keepalive, (message) => {
+Deno.test("if a message cannot be decoded, the error still includes any readable timestamp and sender version", async () => {
+  await fc.assert(fc.property(messages.keepalive, (message) => {
     assert(message.kind === "keepalive");
     // At an unknown protocol level, only the header and the `release` field have a known format.
     const { kind, release } = message;
@@ -133,14 +133,14 @@ Deno.test("if a message cannot be decoded, the error still includes any readable
   assertEquals(undated, { ok: false, problem: { why: "malformed", at: null, release: null } });
 });
 
-Deno.test("a heartbeat is rejected if its highest protocol level is below its lowest", () => {
-  const [message] = fc.sample(messages.keepalive, 1);
+Deno.test("a heartbeat is rejected if its highest protocol level is below its lowest", async () => {
+  const [message] = await fc.sample(messages.keepalive, { numRuns: 1 });
   const release = { version: "1", lowest: 2, highest: 1 };
   assertEquals(refusal(JSON.stringify({ ...HEADER, ...message, release })), "malformed");
 });
 
-Deno.test("the decoder never throws on arbitrary JSON", () => {
-  fc.assert(fc.property(fc.json(), (text) => {
+Deno.test("the decoder never throws on arbitrary JSON", async () => {
+  await fc.assert(fc.property(fc.json(), (text) => {
     decoded(text);
   }));
   assertEquals(readMessage('{"kind":"want"} '), { kind: "want", lost: [] });
@@ -164,10 +164,10 @@ Deno.test("a message is rejected if a counter is negative, fractional or too lar
   ]);
 });
 
-Deno.test("a report is rejected if a timestamp is outside the range of valid dates", () => {
+Deno.test("a report is rejected if a timestamp is outside the range of valid dates", async () => {
+  const made = (await fc.sample(messages.report, { numRuns: 50 }))
+    .find((one) => one.kind === "report" && (one.report.fencing?.attempts.length ?? 0) > 0);
   const report = (wall: number) => {
-    const made = fc.sample(messages.report, { numRuns: 50 })
-      .find((one) => one.kind === "report" && (one.report.fencing?.attempts.length ?? 0) > 0);
     const text = JSON.stringify(
       { ...HEADER, ...made },
       (key, value) => key === "wall" ? wall : value,

@@ -20,17 +20,19 @@ class NaiveWindow {
 const near = fc.nat({ max: 3 * ReplayWindow.SIZE });
 const seqs = fc.oneof(near, fc.nat({ max: 8 }), near.map((seq) => seq * ReplayWindow.SIZE));
 
-Deno.test("the replay window accepts the same sequence numbers as a naive reference implementation, for random input", () => {
-  fc.assert(fc.property(fc.integer({ min: -1, max: 6 }), fc.array(seqs), (floor, arrivals) => {
-    const window = new ReplayWindow(floor);
-    const naive = new NaiveWindow(floor);
-    for (const seq of arrivals) assertEquals(window.accept(seq), naive.accept(seq));
-  }));
+Deno.test("the replay window accepts the same sequence numbers as a naive reference implementation, for random input", async () => {
+  await fc.assert(
+    fc.property(fc.integer({ min: -1, max: 6 }), fc.array(seqs), (floor, arrivals) => {
+      const window = new ReplayWindow(floor);
+      const naive = new NaiveWindow(floor);
+      for (const seq of arrivals) assertEquals(window.accept(seq), naive.accept(seq));
+    }),
+  );
 });
 
-Deno.test("the replay window reports a conflict only if two different datagrams have the same sequence number", () => {
+Deno.test("the replay window reports a conflict only if two different datagrams have the same sequence number", async () => {
   const markOf = (seq: number) => seq % 7919;
-  fc.assert(fc.property(fc.array(seqs), (arrivals) => {
+  await fc.assert(fc.property(fc.array(seqs), (arrivals) => {
     const window = new ReplayWindow();
     for (const seq of arrivals) window.accept(seq, markOf(seq));
     for (const seq of arrivals) assertEquals(window.conflictsWithSeen(seq, markOf(seq)), false);

@@ -32,8 +32,7 @@ class Pair {
   constructor() {
     this.b.admit(A, 1, 0);
     this.a.admit(B, 1, 0);
-    const [sample] = fc.sample(keepalives, 1) as [FullHeartbeatMessage];
-    for (const datagram of this.#write(this.b, { ...sample, release: RELEASE })) {
+    for (const datagram of this.#write(this.b, { ...SAMPLE, release: RELEASE })) {
       this.a.read(datagram, LINK);
     }
     assertEquals(this.a.level, PROTOCOL_LEVELS.highest);
@@ -61,6 +60,7 @@ const keepalives = messages.keepalive.map((message) => ({
   ...message as FullHeartbeatMessage,
   release: RELEASE,
 }));
+const [SAMPLE] = await fc.sample(keepalives, { numRuns: 1 }) as [FullHeartbeatMessage];
 
 /**
  * Returns the heartbeat that an idle node would send after `message`. Only the counters and timers
@@ -76,8 +76,8 @@ const next = (message: FullHeartbeatMessage, by: number): FullHeartbeatMessage =
 const lengthOf = (datagrams: readonly Uint8Array[]): number =>
   datagrams.reduce((sum, { length }) => sum + length, 0);
 
-Deno.test("if a heartbeat is unchanged, the sender omits the repeated fields and the receiver restores them", () => {
-  fc.assert(fc.property(keepalives, fc.nat({ max: 500 }), (first, by) => {
+Deno.test("if a heartbeat is unchanged, the sender omits the repeated fields and the receiver restores them", async () => {
+  await fc.assert(fc.property(keepalives, fc.nat({ max: 500 }), (first, by) => {
     const pair = new Pair();
     const full = pair.send(first);
     assertEquals(pair.receive(full).message, first);
@@ -89,7 +89,7 @@ Deno.test("if a heartbeat is unchanged, the sender omits the repeated fields and
 });
 
 Deno.test("a heartbeat includes all fields if its content changed, if the periodic refresh is due, or if the caller requires it", () => {
-  const [message] = fc.sample(keepalives, 1) as [FullHeartbeatMessage];
+  const message = SAMPLE;
   const pair = new Pair();
   const full = lengthOf(pair.send(message));
   const isShort = (heartbeat: FullHeartbeatMessage) => lengthOf(pair.send(heartbeat)) < full / 2;
@@ -102,8 +102,8 @@ Deno.test("a heartbeat includes all fields if its content changed, if the period
   assertLess(full / 2, lengthOf(unreferred ?? []));
 });
 
-Deno.test("if part of a full heartbeat is lost, the receiver requests that part when the next abbreviated heartbeat arrives", () => {
-  fc.assert(fc.property(keepalives, fc.nat(), (message, lost) => {
+Deno.test("if part of a full heartbeat is lost, the receiver requests that part when the next abbreviated heartbeat arrives", async () => {
+  await fc.assert(fc.property(keepalives, fc.nat(), (message, lost) => {
     const pair = new Pair();
     const full = pair.send(message);
     const which = lost % full.length;
@@ -118,7 +118,7 @@ Deno.test("if part of a full heartbeat is lost, the receiver requests that part 
 });
 
 Deno.test("if an abbreviated heartbeat arrives after a newer full heartbeat, the receiver drops it and requests no retransmission", () => {
-  const [message] = fc.sample(keepalives, 1) as [FullHeartbeatMessage];
+  const message = SAMPLE;
   const pair = new Pair();
   pair.receive(pair.send(message));
   const late = pair.send(message);
@@ -128,7 +128,7 @@ Deno.test("if an abbreviated heartbeat arrives after a newer full heartbeat, the
 });
 
 Deno.test("while a peer's protocol version is unknown, heartbeats do not omit their unchanged fields", () => {
-  const [message] = fc.sample(keepalives, 1) as [FullHeartbeatMessage];
+  const message = SAMPLE;
   const pair = new Pair();
   pair.a.configure(KEYS, new Set([B, asNodeName("c")]), false);
   const [first, second] = [pair.send(message), pair.send(message)];
@@ -136,7 +136,7 @@ Deno.test("while a peer's protocol version is unknown, heartbeats do not omit th
 });
 
 Deno.test("a receiver keeps a full heartbeat from a sender that it does not trust yet, and can decode the next abbreviated heartbeat", () => {
-  const [message] = fc.sample(keepalives, 1) as [FullHeartbeatMessage];
+  const message = SAMPLE;
   const pair = new Pair();
   pair.b.begin(2);
   const proof = pair.send(message).map((datagram) => pair.b.read(datagram, LINK)).at(-1);

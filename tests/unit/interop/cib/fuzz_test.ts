@@ -69,13 +69,13 @@ const CIBS: readonly string[] = [
   }),
 ];
 
-Deno.test("if a CIB is randomly mutated, readCib either reports errors or returns a cluster that hb can simulate", () => {
+Deno.test("if a CIB is randomly mutated, readCib either reports errors or returns a cluster that hb can simulate", async () => {
   let good = 0;
   const texts = fc.oneof(
     ...CIBS.map(mutatedText),
     fc.string({ unit: "binary", maxLength: 300 }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(texts, (xml) => {
       const read = readCib(xml, { now: 1_700_000_000 });
       if (!read.ok) {

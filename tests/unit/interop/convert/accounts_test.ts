@@ -64,7 +64,7 @@ Deno.test("hb convert recognizes every ha.cf directive, and either converts or r
   }
 });
 
-Deno.test("randomly mutated Heartbeat files convert to well-formed TOML, and every input line is converted or reported", () => {
+Deno.test("randomly mutated Heartbeat files convert to well-formed TOML, and every input line is converted or reported", async () => {
   const anyFiles = fc.constantFrom(...sets).chain((files) =>
     fc.tuple(
       ...files.map(({ name, text }) =>
@@ -73,7 +73,7 @@ Deno.test("randomly mutated Heartbeat files convert to well-formed TOML, and eve
     )
   );
   let good = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(anyFiles, (files) => {
       const made = converted(files);
       assertEquals([lost(files, made), unknown(made)], [[], []]);

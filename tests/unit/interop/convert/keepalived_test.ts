@@ -281,9 +281,9 @@ Deno.test("hb convert never prints keepalived's auth_pass, either in cluster.tom
   assertEquals(`${toml}${messages}`.includes("s3cret"), false);
 });
 
-Deno.test("mutated keepalived files convert without an exception, and every line is converted or reported", () => {
+Deno.test("mutated keepalived files convert without an exception, and every line is converted or reported", async () => {
   const sources = SOURCES.map(mutatedText);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(...sources), fc.option(fc.oneof(...sources)), (first, second) => {
       const { account } = converted({
         "a/keepalived.conf": first,

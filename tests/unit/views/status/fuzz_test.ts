@@ -109,7 +109,7 @@ function requestOf({ path, method, accept, type, body }: {
 
 Deno.test("no method, path or body causes an internal server error", async () => {
   await fc.assert(
-    fc.asyncProperty(requests, async (request) => {
+    fc.property(requests, async (request) => {
       for (const answer of [control.fetch, status.fetch, tools]) {
         const asked = requestOf(request);
         if (asked === null) return;
@@ -170,7 +170,7 @@ Deno.test("the daemon's endpoint for Pacemaker tools returns 200 or 404 for any 
     ),
   );
   await fc.assert(
-    fc.asyncProperty(calls, async ([name, node, instance, args]) => {
+    fc.property(calls, async ([name, node, instance, args]) => {
       const body = [name, node, instance, ...args].join("\0");
       const given = await tools(
         new Request("http://hb/tool", { method: "POST", body }),

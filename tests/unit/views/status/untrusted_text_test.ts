@@ -98,8 +98,8 @@ function assertPlain(text: string, harmless: string): void {
   assertEquals(text.split("\n").length, harmless.split("\n").length);
 }
 
-Deno.test("untrusted text adds no control codes or lines to the text status", () => {
-  fc.assert(fc.property(hostileText, (text) => {
+Deno.test("untrusted text adds no control codes or lines to the text status", async () => {
+  await fc.assert(fc.property(hostileText, (text) => {
     for (const flags of [ALL, { ...ALL, byNode: true }]) {
       assertPlain(
         statusTextOf(documentWithText(text), flags),
@@ -125,17 +125,17 @@ Deno.test("untrusted text adds no control codes or lines to the text status", ()
   }));
 });
 
-Deno.test("untrusted text adds no control codes or elements to the status page", () => {
+Deno.test("untrusted text adds no control codes or elements to the status page", async () => {
   const tags = (page: string) => page.match(/<\w+/g)?.length;
-  fc.assert(fc.property(hostileText, (text) => {
+  await fc.assert(fc.property(hostileText, (text) => {
     const page = renderStatusPageHtml(documentWithText(text), "UTC");
     for (const line of page.split("\n")) assertNotMatch(line, CONTROL_CHARACTERS);
     assertEquals(tags(page), tags(renderStatusPageHtml(documentWithText("x"), "UTC")));
   }));
 });
 
-Deno.test("untrusted text adds no control codes or performance data to the Nagios line", () => {
-  fc.assert(fc.property(hostileText, (text) => {
+Deno.test("untrusted text adds no control codes or performance data to the Nagios line", async () => {
+  await fc.assert(fc.property(hostileText, (text) => {
     const { line } = nagiosResultOf(documentWithText(text));
     assertNotMatch(line, CONTROL_CHARACTERS);
     assertEquals(line.split("|").length, 2);
@@ -143,7 +143,7 @@ Deno.test("untrusted text adds no control codes or performance data to the Nagio
 });
 
 Deno.test("untrusted text adds no lines to the metrics and cannot break out of a label", () => {
-  return fc.assert(fc.asyncProperty(hostileText, async (text) => {
+  return fc.assert(fc.property(hostileText, async (text) => {
     const metrics = async (input: string) =>
       await (await createStatusHttpApp(() => documentWithText(input)).request("/metrics")).text();
     const output = await metrics(text);
@@ -162,7 +162,7 @@ Deno.test("the status port escapes untrusted text in text responses, and JSON pr
   const paths = ["/", "/readyz?verbose", "/health", "/cluster", "/active", "/standby", "/nowhere"];
   const data = ["/api/v1/status", "/api/v1/events", "/api/v1/version"];
   return fc.assert(
-    fc.asyncProperty(hostileText, async (text) => {
+    fc.property(hostileText, async (text) => {
       const body = async (input: string, path: string) =>
         await (await createStatusHttpApp(() => documentWithText(input)).request(path)).text();
       for (const path of paths) assertPlain(await body(text, path), await body("x", path));

@@ -72,12 +72,12 @@ const FILES: readonly ConverterInputFile[] = [
   { name: "corosync.conf", text: COROSYNC },
 ];
 
-Deno.test("converting randomly mutated Pacemaker files gives well-formed TOML, and every message has a text and a line number", () => {
+Deno.test("converting randomly mutated Pacemaker files gives well-formed TOML, and every message has a text and a line number", async () => {
   const anyFile = fc.constantFrom(...FILES).chain(({ name, text }) =>
     mutatedText(text).map((other) => ({ name, text: other.toWellFormed() }))
   );
   let good = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(anyFile, (file) => {
       const { config, remarks } = convertConfigFiles(
         [file],

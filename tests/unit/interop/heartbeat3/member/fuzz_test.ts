@@ -68,8 +68,8 @@ const RELOAD = ({ config }: HeartbeatPair) => ({
   text: "",
 } as const);
 
-Deno.test("in a Heartbeat 3 cluster, no sequence of messages from the peer crashes hb or stops its heartbeats", () => {
-  fc.assert(
+Deno.test("in a Heartbeat 3 cluster, no sequence of messages from the peer crashes hb or stops its heartbeats", async () => {
+  await fc.assert(
     fc.property(
       fc.array(
         fc.record({

@@ -238,13 +238,13 @@ Deno.test("if the peer already uses hb's native protocol, removing heartbeat3 fr
 
 type TestAction = "crash" | "leave" | "start" | "give" | "take" | "wait";
 
-Deno.test("under random faults and packet loss, no resource runs twice and all eventually run", () => {
+Deno.test("under random faults and packet loss, no resource runs twice and all eventually run", async () => {
   const deed = fc.record({
     deed: fc.constantFrom<TestAction>("crash", "leave", "start", "give", "take", "wait"),
     on: fc.constantFrom(N1, N2),
     pause: fc.integer({ min: 0, max: 4000 }),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(deed, { maxLength: 12 }),
       fc.array(fc.integer({ min: 0, max: 9 }), { minLength: 50, maxLength: 50 }),

@@ -108,7 +108,7 @@ Deno.test("the native codec rejects Heartbeat datagrams, and the Heartbeat codec
   );
 });
 
-Deno.test("arbitrary bytes in a field survive a round trip in every message format", () => {
+Deno.test("arbitrary bytes in a field survive a round trip in every message format", async () => {
   const value = fc.uint8Array({ maxLength: 50 }).map((bytes) => String.fromCharCode(...bytes));
   const fields = fc.array(
     fc.record({
@@ -118,7 +118,7 @@ Deno.test("arbitrary bytes in a field survive a round trip in every message form
     }),
     { minLength: 1, maxLength: 20 },
   );
-  fc.assert(
+  await fc.assert(
     fc.property(
       fields,
       fc.constantFrom(...METHODS),
@@ -143,11 +143,11 @@ function withValidSignature(text: string, keys: ParsedAuthkeysFile): Uint8Array 
   return Buffer.from(`${text.slice(0, cut)}${signature.length}:${signature},`, "latin1");
 }
 
-Deno.test("decodeHeartbeat3Datagram never throws on a corrupted or oversized datagram, and gives a known reason for each rejection", () => {
+Deno.test("decodeHeartbeat3Datagram never throws on a corrupted or oversized datagram, and gives a known reason for each rejection", async () => {
   const keys = keysOf({ method: "crc" });
   const edit = fc.record({ at: fc.nat(300), byte: fc.nat(255), length: fc.nat(30) });
   const texts = [...CAPTURES.values()].map((bytes) => latin1(bytes));
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.constantFrom(...texts),
       fc.array(edit, { maxLength: 5 }),

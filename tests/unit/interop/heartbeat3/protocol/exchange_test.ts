@@ -32,12 +32,12 @@ const typeOf = (bytes: Uint8Array): string => {
   return read.ok ? heartbeatMessageFieldValue(read.value.message, "t") ?? "" : read.problem;
 };
 
-Deno.test("every message is delivered exactly once despite loss, duplication and reordering", () => {
+Deno.test("every message is delivered exactly once despite loss, duplication and reordering", async () => {
   const deliveries = fc.array(fc.constantFrom("lost", "twice", "late", "fine", "fine"), {
     minLength: 30,
     maxLength: 80,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(deliveries, (list) => {
       const [one, other] = [newExchange(N1), newExchange(N2)];
       const received: string[] = [];
