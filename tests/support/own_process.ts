@@ -8,17 +8,23 @@ import { assertMatch } from "@std/assert";
 const CHILD_FLAG = "--own-process";
 const PRELOAD = `--preload=${import.meta.resolve("../../tools/open_libc.ts")}`;
 
-/** Registers a test of the file `module`, and runs it alone in a child process. */
+/**
+ * Registers a test of the file `module`, and runs it alone in a child process.
+ * @param wrapper the command that runs the child, such as `unshare --net`.
+ */
 export function testInOwnProcess(
   module: ImportMeta,
   name: string,
   fn: () => void | Promise<void>,
   options: Pick<Deno.TestDefinition, "sanitizeOps" | "ignore"> = {},
+  wrapper: readonly string[] = [],
 ): void {
   if (Deno.args.includes(CHILD_FLAG)) return Deno.test({ name, fn, ...options });
   Deno.test(name, { ignore: options.ignore ?? false }, async () => {
-    const { stdout, stderr } = await new Deno.Command(Deno.execPath(), {
-      args: ["test", "-A", "--no-check", PRELOAD, `--filter=${name}`, module.url, "--", CHILD_FLAG],
+    const test = ["test", "-A", "--no-check", PRELOAD, `--filter=${name}`, module.url];
+    const [program, ...args] = [...wrapper, Deno.execPath(), ...test, "--", CHILD_FLAG];
+    const { stdout, stderr } = await new Deno.Command(program, {
+      args,
       env: { NO_COLOR: "1" },
     }).output();
     const output = [stdout, stderr].map((bytes) => new TextDecoder().decode(bytes)).join("");

@@ -19,6 +19,7 @@ import type { NodeName, ResourceConfig } from "../../../src/model/mod.ts";
 import { eventually } from "../../support/eventually.ts";
 import { POSTGRES_BIN_DIRECTORY as BIN } from "../postgresql/bin_directory.ts";
 import { whyNoNamespaces } from "./namespaces.ts";
+import { testInOwnProcess } from "../../support/own_process.ts";
 
 const PASSWORD = "monitor-secret";
 const AS_ROOT = { ignore: Deno.uid() !== 0 };
@@ -207,15 +208,8 @@ Deno.test("post-demote ends early only if the server has died", AS_ROOT, async (
 
 /** Registers a test that runs in a process with its own network namespace. */
 function isolatedTest(name: string, run: () => Promise<void>): void {
-  Deno.test(name, { ignore: AS_ROOT.ignore || whyNoNamespaces !== null }, async () => {
-    if (Deno.env.has("HB_TEST_ISOLATED")) return await run();
-    const test = ["test", "--no-check", "-A", "--filter", name, import.meta.filename!];
-    const { success, stdout } = await new Deno.Command("unshare", {
-      args: ["--net", Deno.execPath(), ...test],
-      env: { HB_TEST_ISOLATED: "1" },
-    }).output();
-    assert(success, new TextDecoder().decode(stdout));
-  });
+  const ignore = AS_ROOT.ignore || whyNoNamespaces !== null;
+  testInOwnProcess(import.meta, name, run, { ignore }, ["unshare", "--net"]);
 }
 
 isolatedTest("a shutdown waits only for the standbys whose address the host has", async () => {
