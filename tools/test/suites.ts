@@ -188,7 +188,7 @@ export const SUITES: readonly Suite[] = [
     tier: "release",
     files: ["system/no_worse"],
     parts: SERVER_NAMES,
-    ...WEB_YEAR,
+    ...HOSTS,
   },
   { name: "database-year", tier: "release", files: ["system/databases/year"], ...DATABASES },
   {
@@ -408,7 +408,7 @@ export const SUITES: readonly Suite[] = [
     files: ["system/no_worse/no_worse"],
     parts: SERVER_NAMES,
     args: ["each", "8"],
-    ...WEB_YEAR,
+    ...HOSTS,
   },
   {
     name: "debian-13",
