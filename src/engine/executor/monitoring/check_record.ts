@@ -174,12 +174,16 @@ export class CheckRecord {
     const recovery = Math.max(BRIEF, (rise + 1) * Math.max(interval, timeout));
     const doubted = this.isLate ? this.#firstAt ?? now : LONG_AGO;
     const since = (at: Instant): Millis => millisBetween(Math.max(at, doubted) as Instant, now);
-    const isSteady = since(this.#failedAt) >= Math.max(recovery, nonDisruptiveRetryDelay(failures));
+    // Earlier error responses do not show that this node would fill up too.
+    const isSteady = (symptom: CheckSymptom): boolean =>
+      since(this.#failedAt) >= recovery &&
+      since(symptom === "busy" ? this.#unansweredAt : this.#failedAt) >=
+        nonDisruptiveRetryDelay(failures);
     // A failed command does not show that the server is dead, and a stall may have been shared.
     const isDead = (symptom: CheckSymptom): boolean =>
       command === undefined &&
       (symptom === "down" || (symptom === "frozen" && since(this.#unansweredAt) >= recovery));
-    const outdone = [...rivals].filter(([, symptom]) => isSteady || isDead(symptom));
+    const outdone = [...rivals].filter(([, symptom]) => isSteady(symptom) || isDead(symptom));
     if (outdone.length > 0) {
       this.#outdidAt = now;
       this.#outdidRush = outdone.some(([, symptom]) => symptom !== "wrong" && symptom !== "down");

@@ -163,6 +163,20 @@ Deno.test("a rush soon after a failover for errors is a new fault, and moves the
   assertEquals(rig.during(3000), BACK);
 });
 
+Deno.test("a standby's earlier errors hold no address on a full node, but its timeouts do", () => {
+  for (const [fault, actions] of [[ERROR, AWAY], [FROZEN, []]] as const) {
+    const rig = site("60s");
+    for (const pause of [MINUTE, MINUTE, MINUTE, MINUTE, 8000]) {
+      rig.check = (node) => node === n2 ? fault : null;
+      rig.during(4000);
+      rig.check = () => null;
+      rig.during(pause);
+    }
+    rig.check = (node) => node === n1 ? BUSY : null;
+    assertEquals(rig.during(3000), actions, fault.detail);
+  }
+});
+
 Deno.test("a rush that fills the new node slowly has followed the address", () => {
   const rig = site("60s");
   rig.check = (node) => node === n1 ? BUSY : null;
