@@ -98,7 +98,9 @@ export async function tryChecks(site: TrialSite): Promise<readonly Trial[]> {
     if (names.includes(name)) trials.flatMap(aliasOf).forEach((one) => pending.add(one));
     if (!isServed && named.some((one) => rankOf(one) === 0)) break;
   }
-  if (named.some((one) => rankOf(one) <= 1)) return [...named, ...bare];
+  const isOwnSite = (one: Trial): boolean =>
+    rankOf(one) <= 1 && (one.target === undefined || isOwnName(one.target, configured));
+  if (named.some(isOwnSite)) return [...named, ...bare];
   const ports = otherPorts.filter((port) => namesAddress(usual ?? {}, configured, site.vip, port));
   return [...named, ...await tryName({ ...site, ports }, site.vip, isSite), ...bare];
 }

@@ -101,20 +101,27 @@ Deno.test("the set-up finds a site that has only HTTPS behind the packaged page"
 });
 
 Deno.test("a named site with a login is preferred to the virtual IP's page on another port", async () => {
-  const replyTo = (script: string) => {
-    if (script.includes("server_?name")) {
-      return "server { server_name shop.test; } server { listen 443 ssl; server_name 192.168.1.100; }";
-    }
-    if (script.includes("curl")) return `HTTP/1.1 ${APPLICATION}`;
-    return `HTTP/1.1 ${script.includes("Host: shop") ? "302\nLocation: /login" : FILE}`;
-  };
-  const host = new RootShellHost(n1, {
-    run: (script, input) =>
-      Promise.resolve({ status: 0, stdout: replyTo(script + input), stderr: "" }),
-    close: () => Promise.resolve(),
-  });
-  const site = { hosts: [host], vip: "192.168.1.100", ports: [80, 443], files: ["/etc/nginx"] };
-  assertEquals(strongestOf(await tryChecks(site))!.check.page!.host, "shop.test");
+  for (
+    const [location, expected] of [["/login", "shop.test"], [
+      "http://elsewhere.test/",
+      "192.168.1.100",
+    ]]
+  ) {
+    const replyTo = (script: string) => {
+      if (script.includes("server_?name")) {
+        return "server { server_name shop.test; } server { listen 443 ssl; server_name 192.168.1.100; }";
+      }
+      if (script.includes("curl")) return `HTTP/1.1 ${APPLICATION}`;
+      return `HTTP/1.1 ${script.includes("Host: shop") ? `302\nLocation: ${location}` : FILE}`;
+    };
+    const host = new RootShellHost(n1, {
+      run: (script, input) =>
+        Promise.resolve({ status: 0, stdout: replyTo(script + input), stderr: "" }),
+      close: () => Promise.resolve(),
+    });
+    const site = { hosts: [host], vip: "192.168.1.100", ports: [80, 443], files: ["/etc/nginx"] };
+    assertEquals(strongestOf(await tryChecks(site))!.check.page!.host, expected);
+  }
 });
 
 Deno.test("hb check offers a name only if the default server is no site", async () => {
