@@ -286,7 +286,9 @@ function departed(
   const resources = Object.fromEntries(
     Object.entries(left).filter(([id]) => !isInDoubt(id as ResourceId)),
   );
-  return { name, standing, sameConfig: false, resources, departure: { evidence, except } };
+  const isOff = sources.entries.endingOf(name, sources.config, sources.now) === "off";
+  const departure = { evidence, except, ...isOff && { isOff } };
+  return { name, standing, sameConfig: false, resources, departure };
 }
 
 /**

@@ -34,6 +34,8 @@ export interface AbsentNodeStopEvidence {
    * the node.
    */
   readonly except: readonly ResourceId[];
+  /** Present if a power device or an administrator has confirmed that the node is off. */
+  readonly isOff?: true;
 }
 
 interface NodeFacts {

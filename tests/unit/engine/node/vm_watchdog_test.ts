@@ -125,8 +125,8 @@ const DISK = {
   atStop: "unmounted",
 } as const;
 
-function withDiskOn(mounters: readonly NodeName[]): Rig {
-  const rig = settled({ nodes: 3, more: [WATCHDOG] }, false);
+function withDiskOn(mounters: readonly NodeName[], more: readonly string[]): Rig {
+  const rig = settled({ nodes: 3, more }, false);
   for (const name of rig.names) {
     const disks = [{ ...DISK, isMounted: mounters.includes(name) }];
     rig.sendInput(name, { kind: "hostObserved", facts: { ...NOTHING_OBSERVED, disks } });
@@ -135,32 +135,50 @@ function withDiskOn(mounters: readonly NodeName[]): Rig {
   return rig;
 }
 
-Deno.test("a watchdog proves no end of an unmanaged mount, because a busy one causes no reset", () => {
-  for (const [lost, other] of [[N1, N2], [N2, N1]] as const) {
-    const rig = withDiskOn([lost]);
-    isolateNode(rig, lost);
+for (const proof of ["a watchdog and quorum", "watchdog fencing"]) {
+  const { more } = PROOFS[proof]!;
+
+  Deno.test(`${proof} ends no unmanaged mount, because a busy one causes no reset`, () => {
+    for (const [lost, other] of [[N1, N2], [N2, N1]] as const) {
+      const rig = withDiskOn([lost], more);
+      isolateNode(rig, lost);
+      rig.run(12_000);
+      assertEquals(rig.daemons.get(other)!.node.disksOf(lost, rig.now)[0]?.isMounted, true, lost);
+      assertEquals(elsewhere(rig), []);
+    }
+  });
+
+  Deno.test(`with ${proof}, a lost standby that has not mounted the disk prevents no move`, () => {
+    const rig = withDiskOn([], more);
+    rig.crash(asNodeName("n3"));
     rig.run(12_000);
-    assertEquals(rig.daemons.get(other)!.node.disksOf(lost, rig.now)[0]?.isMounted, true, lost);
-    assertEquals(elsewhere(rig), []);
+    assertEquals(rig.sendRequest(N1, { kind: "standby", node: N1, on: true }), null);
+    rig.run(3000);
+    assertEquals(rig.runsOn(N2), ["ledger"]);
+  });
+
+  Deno.test(`with ${proof}, the status predicts that an unmanaged mount needs a confirmation`, () => {
+    const rig = withDiskOn([N1], more);
+    const [data] = predictionOf(rig);
+    assertEquals(data?.state, "impossible");
+    assertMatch(JSON.stringify(data?.obstacles), /hb resource add /);
+    assertEquals(takenOver(rig), []);
+    assertEquals(rig.sendRequest(N2, { kind: "fenceConfirm", node: N1 }), null);
+    rig.run(2000);
+    assertEquals(elsewhere(rig), ["ledger"]);
+  });
+}
+
+Deno.test("an unmanaged mount fails over after a power fencing or a reset for lost quorum", () => {
+  const [, dog = ""] = PROOFS["watchdog fencing"]!.more;
+  for (
+    const more of [
+      [`${WATCHDOG}\nrequire_quorum = true`, dog],
+      [WATCHDOG, `${POWER}\nlevel = 1`, `${dog}\nlevel = 2`],
+    ]
+  ) {
+    const rig = withDiskOn([N1], more);
+    assertEquals(predictionOf(rig)[0]?.obstacles, [], more.join());
+    assertEquals(takenOver(rig), ["ledger"], more.join());
   }
-});
-
-Deno.test("a lost standby that has not mounted the disk prevents no move", () => {
-  const rig = withDiskOn([]);
-  rig.crash(asNodeName("n3"));
-  rig.run(12_000);
-  assertEquals(rig.sendRequest(N1, { kind: "standby", node: N1, on: true }), null);
-  rig.run(3000);
-  assertEquals(rig.runsOn(N2), ["ledger"]);
-});
-
-Deno.test("the status predicts that an unmanaged mount needs a confirmation, and names the remedy", () => {
-  const rig = withDiskOn([N1]);
-  const [data] = predictionOf(rig);
-  assertEquals(data?.state, "impossible");
-  assertMatch(JSON.stringify(data?.obstacles), /hb resource add /);
-  assertEquals(takenOver(rig), []);
-  assertEquals(rig.sendRequest(N2, { kind: "fenceConfirm", node: N1 }), null);
-  rig.run(2000);
-  assertEquals(elsewhere(rig), ["ledger"]);
 });

@@ -97,7 +97,8 @@ function hasStopped(
   config: ClusterState["config"],
 ): boolean {
   const { evidence, except = [] } = departure ?? {};
-  return evidence === "leaseExpired" && atStop === "unmounted" && !except.includes(resource) &&
+  return (evidence === "leaseExpired" || evidence === "fenced") && atStop === "unmounted" &&
+    !except.includes(resource) &&
     resourcesNeedingProof(config).has(resource);
 }
 
@@ -107,15 +108,24 @@ function isOff(
   { config }: ClusterState,
 ): boolean {
   if (isWitness(config, name)) return true;
+  const devices = config.fencing.devices.filter(({ targets }) => Object.hasOwn(targets, name));
+  // Watchdog fencing resets no node that has stopped its resources.
+  const sparing = devices.filter(({ agent }) =>
+    agent.kind === "watchdog" && !config.watchdog?.requireQuorum
+  );
   switch (departure?.evidence) {
     case "fenced":
+      return departure.isOff ?? sparing.length === 0;
     case "neverEligible":
       return true;
     case "reported":
       return false;
     // A prediction marks a lost node as offline, without evidence.
     case undefined:
-      return standing === "offline" && (safetyPolicyOf(config).fences || !config.fencing.enabled);
+      return standing === "offline" &&
+        (safetyPolicyOf(config).fences
+          ? sparing.length === 0 || sparing.length < devices.length
+          : !config.fencing.enabled);
     default:
       return !config.fencing.enabled;
   }
