@@ -31,6 +31,8 @@ export const ATTEMPTS_AFTER_ERROR = 4;
 
 /** The load of a virtual IP can take this long to fill its new node. */
 const FILL_TIME: Millis = 30_000;
+/** Earlier errors do not show that a node would fill up too, so a full peer waits at most this long. */
+const DOUBT_OF_ERRORS: Millis = 15_000;
 const holdTime = (holds: number): Millis => Math.min(3_600_000, 60_000 * 2 ** (holds - 1));
 
 /** A WebSocket's pings, or a proxy's timeouts, are at most this far apart. */
@@ -174,11 +176,10 @@ export class CheckRecord {
     const recovery = Math.max(BRIEF, (rise + 1) * Math.max(interval, timeout));
     const doubted = this.isLate ? this.#firstAt ?? now : LONG_AGO;
     const since = (at: Instant): Millis => millisBetween(Math.max(at, doubted) as Instant, now);
-    // Earlier error responses do not show that this node would fill up too.
+    const backoff = nonDisruptiveRetryDelay(failures);
     const isSteady = (symptom: CheckSymptom): boolean =>
-      since(this.#failedAt) >= recovery &&
-      since(symptom === "busy" ? this.#unansweredAt : this.#failedAt) >=
-        nonDisruptiveRetryDelay(failures);
+      since(this.#unansweredAt) >= backoff && since(this.#failedAt) >=
+        Math.max(recovery, symptom === "busy" ? Math.min(backoff, DOUBT_OF_ERRORS) : backoff);
     // A failed command does not show that the server is dead, and a stall may have been shared.
     const isDead = (symptom: CheckSymptom): boolean =>
       command === undefined &&

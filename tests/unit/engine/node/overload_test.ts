@@ -163,10 +163,16 @@ Deno.test("a rush soon after a failover for errors is a new fault, and moves the
   assertEquals(rig.during(3000), BACK);
 });
 
-Deno.test("a standby's earlier errors hold no address on a full node, but its timeouts do", () => {
-  for (const [fault, actions] of [[ERROR, AWAY], [FROZEN, []]] as const) {
+Deno.test("a standby's earlier errors hold the address on a full node only briefly", () => {
+  for (
+    const [fault, last, actions] of [[ERROR, 14_000, AWAY], [ERROR, 8000, []], [
+      FROZEN,
+      14_000,
+      [],
+    ]] as const
+  ) {
     const rig = site("60s");
-    for (const pause of [MINUTE, MINUTE, MINUTE, MINUTE, 8000]) {
+    for (const pause of [MINUTE, MINUTE, MINUTE, MINUTE, last]) {
       rig.check = (node) => node === n2 ? fault : null;
       rig.during(4000);
       rig.check = () => null;
