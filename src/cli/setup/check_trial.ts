@@ -102,7 +102,11 @@ export async function tryChecks(site: TrialSite): Promise<readonly Trial[]> {
     rankOf(one) <= 1 && (one.target === undefined || isOwnName(one.target, configured));
   if (named.some(isOwnSite)) return [...named, ...bare];
   const ports = otherPorts.filter((port) => namesAddress(usual ?? {}, configured, site.vip, port));
-  return [...named, ...await tryName({ ...site, ports }, site.vip, isSite), ...bare];
+  // A redirect to another server may be an application's login, which beats a fixed page.
+  const hasRedirect = named.some((one) => rankOf(one) === 1);
+  const ofAddress = (await tryName({ ...site, ports }, site.vip, isSite))
+    .filter(({ page }) => !hasRedirect || !isFixedPage(page, configured));
+  return [...ofAddress, ...named, ...bare];
 }
 
 /** A packaged default page is a file, and nginx's `return` sends its text with the default type. */

@@ -100,19 +100,22 @@ Deno.test("the set-up finds a site that has only HTTPS behind the packaged page"
   }
 });
 
-Deno.test("a named site with a login is preferred to the virtual IP's page on another port", async () => {
+Deno.test("the virtual IP's site on another port beats only a name that may lead elsewhere", async () => {
+  const [login, outside] = ["/login", "http://elsewhere.test/"].map((to) => `302\nLocation: ${to}`);
   for (
-    const [location, expected] of [["/login", "shop.test"], [
-      "http://elsewhere.test/",
-      "192.168.1.100",
-    ]]
+    const [named, own, expected] of [
+      [login, APPLICATION, "shop.test"],
+      [outside, APPLICATION, "192.168.1.100"],
+      [outside, login, "192.168.1.100"],
+      [outside, "200\nLast-Modified: 2", "shop.test"],
+    ]
   ) {
     const replyTo = (script: string) => {
       if (script.includes("server_?name")) {
-        return "server { server_name shop.test; } server { listen 443 ssl; server_name 192.168.1.100; }";
+        return "server { server_name shop.test; } server { listen 443; server_name 192.168.1.100; }";
       }
-      if (script.includes("curl")) return `HTTP/1.1 ${APPLICATION}`;
-      return `HTTP/1.1 ${script.includes("Host: shop") ? `302\nLocation: ${location}` : FILE}`;
+      if (script.includes("curl")) return `HTTP/1.1 ${own}`;
+      return `HTTP/1.1 ${script.includes("Host: shop") ? named : FILE}`;
     };
     const host = new RootShellHost(n1, {
       run: (script, input) =>
@@ -120,7 +123,7 @@ Deno.test("a named site with a login is preferred to the virtual IP's page on an
       close: () => Promise.resolve(),
     });
     const site = { hosts: [host], vip: "192.168.1.100", ports: [80, 443], files: ["/etc/nginx"] };
-    assertEquals(strongestOf(await tryChecks(site))!.check.page!.host, expected);
+    assertEquals(strongestOf(await tryChecks(site))!.check.page!.host, expected, `${named} ${own}`);
   }
 });
 
