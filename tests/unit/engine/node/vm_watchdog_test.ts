@@ -177,8 +177,12 @@ Deno.test("an unmanaged mount fails over after a power fencing or a reset for lo
       [WATCHDOG, `${POWER}\nlevel = 1`, `${dog}\nlevel = 2`],
     ]
   ) {
-    const rig = withDiskOn([N1], more);
+    const rig = withDiskOn([N1], [...more, '[fencing]\naction = "off"']);
     assertEquals(predictionOf(rig)[0]?.obstacles, [], more.join());
     assertEquals(takenOver(rig), ["ledger"], more.join());
+    // Only the node that has fenced n1 knows how.
+    for (const name of rig.names.slice(1)) {
+      assertEquals(rig.daemons.get(name)!.node.disksOf(N1, rig.now)[0]?.isMounted, false, name);
+    }
   }
 });

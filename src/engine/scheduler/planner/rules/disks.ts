@@ -110,12 +110,11 @@ function isOff(
   if (isWitness(config, name)) return true;
   const devices = config.fencing.devices.filter(({ targets }) => Object.hasOwn(targets, name));
   // Watchdog fencing resets no node that has stopped its resources.
-  const sparing = devices.filter(({ agent }) =>
-    agent.kind === "watchdog" && !config.watchdog?.requireQuorum
-  );
+  const isSpared = !config.watchdog?.requireQuorum && devices.length > 0 &&
+    devices.every(({ agent }) => agent.kind === "watchdog");
   switch (departure?.evidence) {
     case "fenced":
-      return departure.isOff ?? sparing.length === 0;
+      return departure.isOff ?? !isSpared;
     case "neverEligible":
       return true;
     case "reported":
@@ -123,9 +122,7 @@ function isOff(
     // A prediction marks a lost node as offline, without evidence.
     case undefined:
       return standing === "offline" &&
-        (safetyPolicyOf(config).fences
-          ? sparing.length === 0 || sparing.length < devices.length
-          : !config.fencing.enabled);
+        (safetyPolicyOf(config).fences ? !isSpared : !config.fencing.enabled);
     default:
       return !config.fencing.enabled;
   }
