@@ -1,5 +1,5 @@
 /** The backend that both hosts share. `/set?delay=MILLIS&status=CODE&rate=SHARE` changes its responses. */
-import { Random } from "../../../src/base/mod.ts";
+import { Random } from "../../../src/base/random.ts";
 import { sleepMillis } from "../../../src/cli/demo/lab/until.ts";
 
 const random = new Random(1);

@@ -4,6 +4,7 @@
  * cluster manager controls a backend.
  */
 import { runLabCommand, runOrThrow } from "../../../src/cli/demo/lab/command.ts";
+import { until } from "../../../src/cli/demo/lab/until.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
 import type { BootedLab } from "../../support/lab/booted_lab.ts";
 import { GATEWAY } from "../../support/lab/nmcli.ts";
@@ -64,9 +65,11 @@ export async function resetWebSite(
 }
 
 /** Starts the shared backend beside the client. It runs until the lab closes. */
-export function startSharedBackend(lab: BootedLab): void {
+export async function startSharedBackend(lab: BootedLab): Promise<void> {
   const command = scriptCommand(import.meta.resolve("./backend_process.ts"), GATEWAY);
   void runLabCommand(lab.client.enter(command));
+  const responds = (): Promise<boolean> => setSharedBackend(lab, "").then(() => true, () => false);
+  await until("the shared backend responds", 30_000, responds);
 }
 
 export const setSharedBackend = (lab: BootedLab, settings: string): Promise<unknown> =>

@@ -31,7 +31,7 @@ export async function setUpCluster(
   proxy: Proxy = NGINX,
 ): Promise<void> {
   if (proxy !== NGINX) await unpack(lab, [proxy.name]);
-  startSharedBackend(lab);
+  await startSharedBackend(lab);
   await enableSsh(lab.hosts);
   await Promise.all(lab.hosts.map(async (host) => {
     await installWebSite(host, proxy);
