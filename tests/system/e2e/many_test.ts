@@ -24,7 +24,7 @@ scenario("five nodes run twenty groups, and a crash moves only the groups of tha
       name: `g${group}`,
       address: addressOf(group),
       agent: "ocf:heartbeat:Dummy",
-      more: `params = { state = "/run/dummy-${group}" }`,
+      more: `params = { state = "/run/dummy-${group}" }\nrequires = "quorum"`,
       prefer: [`n${1 + (group % NODES)}`],
     })),
   },
