@@ -287,7 +287,13 @@ export class NodeEntries {
       this.noteFenced(node, this.lastGenerationOf(node), "off", now);
     }
     const fenced = Math.max(...members.map(({ fenced }) => fenced[node] ?? -1));
-    if (fenced > (this.#refuted.get(node) ?? -1)) this.noteFenced(node, fenced, "fenced", now);
+    if (fenced > (this.#refuted.get(node) ?? -1)) {
+      // Only the DC sees which device succeeds, and its successor must know that too.
+      const isOff = members.some((one) =>
+        one.fenced[node] === fenced && one.endings?.[node] === "off"
+      );
+      this.noteFenced(node, fenced, isOff ? "off" : "fenced", now);
+    }
     if (
       this.#valid.has(node) || !needsStopProof(config) || leadership.isReachable(node)
     ) {

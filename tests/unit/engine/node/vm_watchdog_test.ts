@@ -1,6 +1,6 @@
 /** Tests that the watchdog of a virtual machine proves no stop, because it pauses with the host. */
 import "../../../support/pure.ts";
-import { assertEquals, assertMatch } from "@std/assert";
+import { assert, assertEquals, assertMatch } from "@std/assert";
 import {
   asFenceDeviceName,
   asNodeName,
@@ -18,12 +18,14 @@ const [N1, N2] = [asNodeName("n1"), asNodeName("n2")];
 const SBD = '[[fence]]\nname = "pill"\nagent = "fence_sbd"\nparams = { devices = "/dev/a" }';
 const WATCHDOG = '[watchdog]\ntimeout = "1s"';
 const POWER = '[[fence]]\nname = "power"\nagent = "fence_virsh"';
+const DOG = '[[fence]]\nname = "dog"\nagent = "watchdog"';
+const FALLBACK = [WATCHDOG, `${POWER}\nlevel = 1`, `${DOG}\nlevel = 2`];
 const LEDGER = { groups: ["data: ledger prefer n1"] };
 
 const PROOFS: Readonly<Record<string, ClusterShape & { readonly more: readonly string[] }>> = {
   "SBD": { nodes: 2, more: [SBD] },
   "a watchdog and quorum": { nodes: 3, more: [WATCHDOG] },
-  "watchdog fencing": { nodes: 3, more: [WATCHDOG, '[[fence]]\nname = "dog"\nagent = "watchdog"'] },
+  "watchdog fencing": { nodes: 3, more: [WATCHDOG, DOG] },
 };
 
 /** Returns a cluster whose nodes report a working sbd and an armed watchdog. */
@@ -170,13 +172,7 @@ for (const proof of ["a watchdog and quorum", "watchdog fencing"]) {
 }
 
 Deno.test("an unmanaged mount fails over after a power fencing or a reset for lost quorum", () => {
-  const [, dog = ""] = PROOFS["watchdog fencing"]!.more;
-  for (
-    const more of [
-      [`${WATCHDOG}\nrequire_quorum = true`, dog],
-      [WATCHDOG, `${POWER}\nlevel = 1`, `${dog}\nlevel = 2`],
-    ]
-  ) {
+  for (const more of [[`${WATCHDOG}\nrequire_quorum = true`, DOG], FALLBACK]) {
     const rig = withDiskOn([N1], [...more, '[fencing]\naction = "off"']);
     assertEquals(predictionOf(rig)[0]?.obstacles, [], more.join());
     assertEquals(takenOver(rig), ["ledger"], more.join());
@@ -185,4 +181,25 @@ Deno.test("an unmanaged mount fails over after a power fencing or a reset for lo
       assertEquals(rig.daemons.get(name)!.node.disksOf(N1, rig.now)[0]?.isMounted, false, name);
     }
   }
+});
+
+Deno.test("a fallback from a failed power device to the watchdog ends no unmanaged mount", () => {
+  for (const [lost, other] of [[N1, N2], [N2, N1]] as const) {
+    const rig = withDiskOn([lost], FALLBACK);
+    rig.external.devices.behaviours.set(asFenceDeviceName("power"), "fails");
+    isolateNode(rig, lost);
+    rig.run(12_000);
+    assert(rig.names.some((name) => rig.reports(name).some(({ kind }) => kind === "fenced")));
+    assertEquals(rig.daemons.get(other)!.node.disksOf(lost, rig.now)[0]?.isMounted, true, lost);
+    assertEquals(elsewhere(rig), []);
+    assertEquals(rig.sendRequest(other, { kind: "fenceConfirm", node: lost }), null);
+    rig.run(2000);
+    assertEquals(rig.runsOn(other), ["ledger"]);
+  }
+});
+
+Deno.test("the status predicts a confirmation if the watchdog precedes the power device", () => {
+  const rig = withDiskOn([N1], [WATCHDOG, `${DOG}\nlevel = 1`, `${POWER}\nlevel = 2`]);
+  assertEquals(predictionOf(rig)[0]?.state, "impossible");
+  assertEquals(takenOver(rig), []);
 });

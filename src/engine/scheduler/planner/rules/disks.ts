@@ -15,6 +15,7 @@ import {
   type ClusterState,
   commandToManageDisk,
   type Disk,
+  type FenceDeviceConfig,
   isMountedTwice,
   isWitness,
   managerOfDisk,
@@ -110,11 +111,10 @@ function isOff(
   if (isWitness(config, name)) return true;
   const devices = config.fencing.devices.filter(({ targets }) => Object.hasOwn(targets, name));
   // Watchdog fencing resets no node that has stopped its resources.
-  const isSpared = !config.watchdog?.requireQuorum && devices.length > 0 &&
-    devices.every(({ agent }) => agent.kind === "watchdog");
+  const maySpare = !config.watchdog?.requireQuorum && devices.some(isWatchdog);
   switch (departure?.evidence) {
     case "fenced":
-      return departure.isOff ?? !isSpared;
+      return departure.isOff ?? !maySpare;
     case "neverEligible":
       return true;
     case "reported":
@@ -122,8 +122,17 @@ function isOff(
     // A prediction marks a lost node as offline, without evidence.
     case undefined:
       return standing === "offline" &&
-        (safetyPolicyOf(config).fences ? !isSpared : !config.fencing.enabled);
+        (safetyPolicyOf(config).fences
+          ? !maySpare || triesPowerFirst(devices)
+          : !config.fencing.enabled);
     default:
       return !config.fencing.enabled;
   }
+}
+
+const isWatchdog = ({ agent }: FenceDeviceConfig): boolean => agent.kind === "watchdog";
+
+function triesPowerFirst(devices: readonly FenceDeviceConfig[]): boolean {
+  const first = Math.min(...devices.map(({ level }) => level));
+  return devices.some((one) => one.level === first && !one.unfencing && !isWatchdog(one));
 }
