@@ -102,10 +102,12 @@ export async function tryChecks(site: TrialSite): Promise<readonly Trial[]> {
     rankOf(one) <= 1 && (one.target === undefined || isOwnName(one.target, configured));
   if (named.some(isOwnSite)) return [...named, ...bare];
   const ports = otherPorts.filter((port) => namesAddress(usual ?? {}, configured, site.vip, port));
-  // A redirect to another server may be an application's login, which beats a fixed page.
+  // A redirect to another server may be an application's login, which beats a fixed response.
   const hasRedirect = named.some((one) => rankOf(one) === 1);
+  const isFixed = ({ page, target = site.vip }: Trial): boolean =>
+    isFixedPage(page, configured) || (target !== site.vip && names.includes(target));
   const ofAddress = (await tryName({ ...site, ports }, site.vip, isSite))
-    .filter(({ page }) => !hasRedirect || !isFixedPage(page, configured));
+    .filter((one) => !hasRedirect || !isFixed(one));
   return [...ofAddress, ...named, ...bare];
 }
 

@@ -107,6 +107,8 @@ Deno.test("the virtual IP's site on another port beats only a name that may lead
       [login, APPLICATION, "shop.test"],
       [outside, APPLICATION, "192.168.1.100"],
       [outside, login, "192.168.1.100"],
+      [outside, "302\nLocation: https://192.168.1.100/login", "192.168.1.100"],
+      [outside, "302\nLocation: https://shop.test/", "shop.test"],
       [outside, "200\nLast-Modified: 2", "shop.test"],
     ]
   ) {
