@@ -172,9 +172,9 @@ for (const proof of ["a watchdog and quorum", "watchdog fencing"]) {
 }
 
 Deno.test("an unmanaged mount fails over after a power fencing or a reset for lost quorum", () => {
-  for (const more of [[`${WATCHDOG}\nrequire_quorum = true`, DOG], FALLBACK]) {
+  for (const more of [[`${WATCHDOG}\nrequire_quorum = true`, DOG], [POWER], FALLBACK]) {
     const rig = withDiskOn([N1], [...more, '[fencing]\naction = "off"']);
-    assertEquals(predictionOf(rig)[0]?.obstacles, [], more.join());
+    if (more !== FALLBACK) assertEquals(predictionOf(rig)[0]?.obstacles, [], more.join());
     assertEquals(takenOver(rig), ["ledger"], more.join());
     // Only the node that has fenced n1 knows how.
     for (const name of rig.names.slice(1)) {
@@ -198,8 +198,8 @@ Deno.test("a fallback from a failed power device to the watchdog ends no unmanag
   }
 });
 
-Deno.test("the status predicts a confirmation if the watchdog precedes the power device", () => {
-  const rig = withDiskOn([N1], [WATCHDOG, `${DOG}\nlevel = 1`, `${POWER}\nlevel = 2`]);
-  assertEquals(predictionOf(rig)[0]?.state, "impossible");
-  assertEquals(takenOver(rig), []);
+Deno.test("the status names the remedy before a fallback to the watchdog needs a confirmation", () => {
+  const [data] = predictionOf(withDiskOn([N1], FALLBACK));
+  assertEquals(data?.state, "impossible");
+  assertMatch(JSON.stringify(data?.obstacles), /hb resource add /);
 });

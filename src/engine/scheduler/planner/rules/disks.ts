@@ -15,7 +15,6 @@ import {
   type ClusterState,
   commandToManageDisk,
   type Disk,
-  type FenceDeviceConfig,
   isMountedTwice,
   isWitness,
   managerOfDisk,
@@ -109,9 +108,11 @@ function isOff(
   { config }: ClusterState,
 ): boolean {
   if (isWitness(config, name)) return true;
-  const devices = config.fencing.devices.filter(({ targets }) => Object.hasOwn(targets, name));
-  // Watchdog fencing resets no node that has stopped its resources.
-  const maySpare = !config.watchdog?.requireQuorum && devices.some(isWatchdog);
+  // Watchdog fencing resets no node that has stopped its resources, and any fencing can end in it.
+  const maySpare = !config.watchdog?.requireQuorum &&
+    config.fencing.devices.some(({ agent, targets }) =>
+      agent.kind === "watchdog" && Object.hasOwn(targets, name)
+    );
   switch (departure?.evidence) {
     case "fenced":
       return departure.isOff ?? !maySpare;
@@ -122,17 +123,8 @@ function isOff(
     // A prediction marks a lost node as offline, without evidence.
     case undefined:
       return standing === "offline" &&
-        (safetyPolicyOf(config).fences
-          ? !maySpare || triesPowerFirst(devices)
-          : !config.fencing.enabled);
+        (safetyPolicyOf(config).fences ? !maySpare : !config.fencing.enabled);
     default:
       return !config.fencing.enabled;
   }
-}
-
-const isWatchdog = ({ agent }: FenceDeviceConfig): boolean => agent.kind === "watchdog";
-
-function triesPowerFirst(devices: readonly FenceDeviceConfig[]): boolean {
-  const first = Math.min(...devices.map(({ level }) => level));
-  return devices.some((one) => one.level === first && !one.unfencing && !isWatchdog(one));
 }
