@@ -105,7 +105,7 @@ export async function tryChecks(site: TrialSite): Promise<readonly Trial[]> {
   // A redirect to another server may be an application's login, which beats a fixed response.
   const hasRedirect = named.some((one) => rankOf(one) === 1);
   const isFixed = ({ page, target = site.vip }: Trial): boolean =>
-    isFixedPage(page, configured) || (target !== site.vip && names.includes(target));
+    isFixedPage(page, configured) || (target !== site.vip && isOwnName(target, configured));
   const ofAddress = (await tryName({ ...site, ports }, site.vip, isSite))
     .filter((one) => !hasRedirect || !isFixed(one));
   return [...ofAddress, ...named, ...bare];

@@ -109,12 +109,13 @@ Deno.test("the virtual IP's site on another port beats only a name that may lead
       [outside, login, "192.168.1.100"],
       [outside, "302\nLocation: https://192.168.1.100/login", "192.168.1.100"],
       [outside, "302\nLocation: https://shop.test/", "shop.test"],
+      [outside, "302\nLocation: https://www.shop.test/", "shop.test"],
       [outside, "200\nLast-Modified: 2", "shop.test"],
     ]
   ) {
     const replyTo = (script: string) => {
       if (script.includes("server_?name")) {
-        return "server { server_name shop.test; } server { listen 443; server_name 192.168.1.100; }";
+        return "server { server_name shop.test *.shop.test; } server { listen 443; server_name 192.168.1.100; }";
       }
       if (script.includes("curl")) return `HTTP/1.1 ${own}`;
       return `HTTP/1.1 ${script.includes("Host: shop") ? named : FILE}`;
