@@ -36,6 +36,11 @@ const unitsIn = ({ snapshot }: StatusDocument, names: readonly UnitName[]): read
 const reportsOf = (units: readonly UnitView[]): readonly ResourceStatusOnNode[] =>
   units.flatMap(({ resources }) => resources).flatMap(({ on }) => on);
 
+const keepsDisk = ({ resources }: UnitView, { snapshot }: StatusDocument): boolean =>
+  (snapshot.conditions ?? []).some(({ code, resource }) =>
+    code === "disk_unmanaged" && resources.some(({ id }) => id === resource)
+  );
+
 /**
  * Describes a service that has left the node, and works on no other although it should. Call it
  * when the wait has ended, because the DC may try a further node until then.
@@ -50,9 +55,10 @@ export function findFailedTakeover(
   if (describeMissingQuorum(snapshot) !== null) return undefined;
   const gone = upNodeNames(before.snapshot).difference(upNodeNames(snapshot));
   // In a site shutdown, the nodes that are already in standby power off meanwhile.
-  const isPeerLost = before.snapshot.nodes.some(({ name, standby, witness }) =>
-    name !== node && !standby && !witness && gone.has(name)
+  const peers = before.snapshot.nodes.filter(({ name, standby, witness }) =>
+    name !== node && !standby && !witness
   );
+  const isPeerLost = peers.some(({ name }) => gone.has(name));
   return unitsIn(document, services).flatMap((unit): FailedTakeover | [] => {
     if (nodesWithAnyResourceActive(unit, snapshot).includes(node)) return [];
     const [earlier, reports] = [reportsOf(unitsIn(before, [unit.name])), reportsOf([unit])];
@@ -62,9 +68,11 @@ export function findFailedTakeover(
       const hasFailed = reports.some(({ node: where, lastFailure }) =>
         where !== node && lastFailure !== null && !failures.has(lastFailure.wall)
       );
+      // Only the stop shows that a disk is busy.
+      const isDiskBusy = peers.length > 0 && keepsDisk(unit, document) && !keepsDisk(unit, before);
       const isLost = unit.blocked === null
         ? hasFailed && reports.every(({ busy }) => busy === null || busy === "monitor")
-        : hasFailed || keepServices || isPeerLost;
+        : hasFailed || keepServices || isPeerLost || isDiskBusy;
       const text = `${unit.name} is not running: ${unit.blocked ?? "its successor failed"}`;
       return isLost ? { kind: "failed", unit: unit.name, text } : [];
     }
