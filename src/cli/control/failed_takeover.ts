@@ -2,7 +2,7 @@
  * Ends a standby whose successor has failed. The guard can only predict a takeover, and a script
  * would otherwise reboot the one node on which the service works.
  */
-import { allowsReaction, type NodeName, type UnitName } from "../../model/mod.ts";
+import { allowsReaction, banAppliesToNode, type NodeName, type UnitName } from "../../model/mod.ts";
 import type { ResourceStatusOnNode, UnitView } from "../../engine/node/mod.ts";
 import {
   describeMissingQuorum,
@@ -41,6 +41,15 @@ const keepsDisk = ({ resources }: UnitView, { snapshot }: StatusDocument): boole
     code === "disk_unmanaged" && resources.some(({ id }) => id === resource)
   );
 
+/** False if the administrator has left the service no node, and so means to stop it. */
+function hasSuccessor(unit: UnitView, { snapshot: { nodes, bans = [] } }: StatusDocument): boolean {
+  const names: readonly string[] = [unit.name, ...unit.resources.map(({ id }) => id)];
+  const own = bans.filter(({ resource }) => names.includes(resource));
+  return nodes.some(({ name, standing, witness }) =>
+    standing === "online" && !witness && !own.some((ban) => banAppliesToNode(ban, name))
+  );
+}
+
 /**
  * Describes a service that has left the node, and works on no other although it should. Call it
  * when the wait has ended, because the DC may try a further node until then.
@@ -55,10 +64,9 @@ export function findFailedTakeover(
   if (describeMissingQuorum(snapshot) !== null) return undefined;
   const gone = upNodeNames(before.snapshot).difference(upNodeNames(snapshot));
   // In a site shutdown, the nodes that are already in standby power off meanwhile.
-  const peers = before.snapshot.nodes.filter(({ name, standby, witness }) =>
-    name !== node && !standby && !witness
+  const isPeerLost = before.snapshot.nodes.some(({ name, standby, witness }) =>
+    name !== node && !standby && !witness && gone.has(name)
   );
-  const isPeerLost = peers.some(({ name }) => gone.has(name));
   return unitsIn(document, services).flatMap((unit): FailedTakeover | [] => {
     if (nodesWithAnyResourceActive(unit, snapshot).includes(node)) return [];
     const [earlier, reports] = [reportsOf(unitsIn(before, [unit.name])), reportsOf([unit])];
@@ -69,7 +77,8 @@ export function findFailedTakeover(
         where !== node && lastFailure !== null && !failures.has(lastFailure.wall)
       );
       // Only the stop shows that a disk is busy.
-      const isDiskBusy = peers.length > 0 && keepsDisk(unit, document) && !keepsDisk(unit, before);
+      const isDiskBusy = keepsDisk(unit, document) && !keepsDisk(unit, before) &&
+        hasSuccessor(unit, document);
       const isLost = unit.blocked === null
         ? hasFailed && reports.every(({ busy }) => busy === null || busy === "monitor")
         : hasFailed || keepServices || isPeerLost || isDiskBusy;

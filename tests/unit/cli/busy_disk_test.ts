@@ -52,9 +52,17 @@ Deno.test("a standby fails and restores the service if its disk is busy", async 
   assertEquals(placesIn(rig), [n1]);
 });
 
-Deno.test("a busy disk does not undo a site shutdown", async () => {
+Deno.test("a busy disk does not undo a standby that is meant to stop the service", async () => {
+  for (const first of ["standby n2", "maintenance on n2", "ban data n2"]) {
+    const rig = pairWith({ atStop: "held" });
+    assertMatch(await hb(rig, n1, first), /^\[0\]/);
+    assertMatch(await hb(rig, n1, "standby n1"), /^\[0\]/, first);
+    assertEquals(placesIn(rig), []);
+  }
+});
+
+Deno.test("a busy disk does not undo a concurrent standby of all nodes", async () => {
   const rig = pairWith({ atStop: "held" });
-  assertMatch(await hb(rig, n1, "standby n2"), /^\[0\]/);
-  assertMatch(await hb(rig, n1, "standby n1"), /^\[0\]/);
+  await Promise.all([n2, n1].map((name) => hb(rig, name, `standby ${name}`)));
   assertEquals(placesIn(rig), []);
 });
