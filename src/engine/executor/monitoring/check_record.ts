@@ -33,6 +33,8 @@ export const ATTEMPTS_AFTER_ERROR = 4;
 const FILL_TIME: Millis = 30_000;
 /** Earlier errors do not show that a node would fill up too, so a full peer waits at most this long. */
 const DOUBT_OF_ERRORS: Millis = 15_000;
+/** A full server that still accepts connections, as httpd does, is not `busy`. */
+const OVERLOADS: readonly CheckSymptom[] = ["busy", "waiting", "slow"];
 const holdTime = (holds: number): Millis => Math.min(3_600_000, 60_000 * 2 ** (holds - 1));
 
 /** A WebSocket's pings, or a proxy's timeouts, are at most this far apart. */
@@ -179,7 +181,10 @@ export class CheckRecord {
     const backoff = nonDisruptiveRetryDelay(failures);
     const isSteady = (symptom: CheckSymptom): boolean =>
       since(this.#unansweredAt) >= backoff && since(this.#failedAt) >=
-        Math.max(recovery, symptom === "busy" ? Math.min(backoff, DOUBT_OF_ERRORS) : backoff);
+        Math.max(
+          recovery,
+          OVERLOADS.includes(symptom) ? Math.min(backoff, DOUBT_OF_ERRORS) : backoff,
+        );
     // A failed command does not show that the server is dead, and a stall may have been shared.
     const isDead = (symptom: CheckSymptom): boolean =>
       command === undefined &&

@@ -7,6 +7,7 @@ import { MINUTE, n1, n2, ServiceRig } from "./service_rig.ts";
 const FROZEN = { verdict: "failed", cause: "timeout", detail: "no response" } as const;
 const BUSY = { ...FROZEN, sign: "busy" } as const;
 const SLOW = { ...FROZEN, sign: "slow" } as const;
+const WAITING = { ...SLOW, isWaiting: true } as const;
 const ERROR: HealthCheckResult = { verdict: "failed", cause: "status", detail: "HTTP status 500" };
 const [AWAY, BACK] = [["stop vip n1", "start vip n2"], ["stop vip n2", "start vip n1"]];
 const restartOn = (node: string) => [`stop nginx ${node}`, `start nginx ${node}`];
@@ -163,25 +164,22 @@ Deno.test("a rush soon after a failover for errors is a new fault, and moves the
   assertEquals(rig.during(3000), BACK);
 });
 
-Deno.test("a standby's earlier errors hold the address on a full node only briefly", () => {
-  for (
-    const [fault, last, actions] of [[ERROR, 14_000, AWAY], [ERROR, 8000, []], [
-      FROZEN,
-      14_000,
-      [],
-    ]] as const
-  ) {
-    const rig = site("60s");
-    for (const pause of [MINUTE, MINUTE, MINUTE, MINUTE, last]) {
-      rig.check = (node) => node === n2 ? fault : null;
-      rig.during(4000);
-      rig.check = () => null;
-      rig.during(pause);
+for (const [symptom, full] of Object.entries({ BUSY, SLOW, WAITING })) {
+  Deno.test(`a standby's earlier errors hold the address on a ${symptom} node only briefly`, () => {
+    const cases = [[ERROR, 14_000, AWAY], [ERROR, 8000, []], [FROZEN, 14_000, []]] as const;
+    for (const [fault, last, actions] of cases) {
+      const rig = site("60s");
+      for (const pause of [MINUTE, MINUTE, MINUTE, MINUTE, last]) {
+        rig.check = (node) => node === n2 ? fault : null;
+        rig.during(4000);
+        rig.check = () => null;
+        rig.during(pause);
+      }
+      rig.check = (node) => node === n1 ? full : null;
+      assertEquals(rig.during(3000), actions, fault.detail);
     }
-    rig.check = (node) => node === n1 ? BUSY : null;
-    assertEquals(rig.during(3000), actions, fault.detail);
-  }
-});
+  });
+}
 
 Deno.test("a rush that fills the new node slowly has followed the address", () => {
   const rig = site("60s");
