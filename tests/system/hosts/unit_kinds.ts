@@ -133,7 +133,15 @@ export const EVENTS: Record<string, Event> = {
   },
   "daemon-reexec": { run: (host) => host.shell("systemctl daemon-reexec"), expects: "untouched" },
   "a reboot": { run: detached("systemctl reboot"), expects: "moved", reboots: true },
-  "a forced reboot": { run: detached("systemctl reboot --force"), expects: "moved", reboots: true },
+  "a forced reboot": {
+    // The peer sees a power loss, after which it would wait for proof.
+    run: async (host, services) => {
+      await host.shell("hb set fencing.enabled false");
+      await detached("systemctl reboot --force")(host, services);
+    },
+    expects: "moved",
+    reboots: true,
+  },
   "rescue mode": { run: detached("systemctl --no-block isolate rescue.target"), expects: "moved" },
   // hb then stops the socket too, whose stop job waits for hb's exit.
   "a start on the way to rescue mode": {
