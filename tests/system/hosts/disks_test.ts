@@ -79,7 +79,7 @@ hostScenario("a disk that a unit requires is never mounted twice", {}, async (ho
 
     await step("a stop unmounts a shared disk that nothing else needs", async () => {
       await attach(n2, image);
-      await status(/^CLUSTER WARN: Failover not possible: .* n1 may still have/);
+      await status(/^CLUSTER WARN: Failover not possible: .* \/srv\/data does not move with/);
       await move("n2");
       assertEquals(await mounters(), "n2");
       await n2.shell("systemctl stop hb");
@@ -97,9 +97,10 @@ hostScenario("a disk that a unit requires is never mounted twice", {}, async (ho
         return (await n2.run("systemctl", "is-active", "nginx")).code === 0;
       });
       await n2.shell(`hb stop ${GROUP_NAME} && ! mountpoint /srv/data`);
+      // The stopped group would start on its preferred node, if that were back.
+      await n2.shell(`hb start ${GROUP_NAME}`);
       await n1.powerOn();
       await attach(n1, image);
-      await n2.shell(`hb start ${GROUP_NAME}`);
       await awaitBothReportActive(hosts, "n2");
       await n1.hb("cleanup");
       await move("n1");
@@ -117,7 +118,7 @@ hostScenario("a disk that a unit requires is never mounted twice", {}, async (ho
       await n2.shell("systemctl stop hb");
       await n1.shell(`hb stop ${GROUP_NAME} && mountpoint /srv/data && hb start ${GROUP_NAME}`);
       await n2.shell("systemctl stop srv-data.mount && systemctl start hb");
-      await status(/^CLUSTER WARN: Failover not possible: .* n1 may still have/);
+      await status(/^CLUSTER WARN: Failover not possible: .* \/srv\/data does not move with/);
     });
 
     await step("a mount in a private namespace keeps the service on its node", async () => {
