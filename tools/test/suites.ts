@@ -314,7 +314,8 @@ export const SUITES: readonly Suite[] = [
     tier: "release",
     files: ["system/aarch64"],
     ...NAMESPACES,
-    cores: 1,
+    // Beside another job, the emulated daemon misses its limit of 1 s for reading a PID file.
+    cores: "all",
     packages: `${PACKAGES} qemu-user libgcc-s1-arm64-cross`,
   },
   // firewalld, NetworkManager and systemd differ most.
