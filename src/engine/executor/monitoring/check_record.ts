@@ -31,9 +31,12 @@ export const ATTEMPTS_AFTER_ERROR = 4;
 
 /** The load of a virtual IP can take this long to fill its new node. */
 const FILL_TIME: Millis = 30_000;
-/** Earlier errors do not show that a node would fill up too, so a full peer waits at most this long. */
+/**
+ * Earlier errors do not show that a node would fill up too, so they count only this long against a
+ * peer's overload. The errors may return, so that overload must be more than a brief peak.
+ */
 const DOUBT_OF_ERRORS: Millis = 15_000;
-/** A full server that still accepts connections, as httpd does, is not `busy`. */
+/** A full httpd is `slow` if its workers wait for a backend. */
 const OVERLOADS: readonly CheckSymptom[] = ["busy", "waiting", "slow"];
 const holdTime = (holds: number): Millis => Math.min(3_600_000, 60_000 * 2 ** (holds - 1));
 
@@ -60,6 +63,7 @@ export class CheckRecord {
   #wrongAt = LONG_AGO;
   #firstAt: Instant | null = null;
   #run: Run | null = null;
+  #rivalsSince: ReadonlyMap<NodeName, Instant> = new Map();
   #outdidAt = LONG_AGO;
   /** The outdone peer may have been overloaded: it neither refused nor returned errors. */
   #outdidRush = false;
@@ -174,22 +178,25 @@ export class CheckRecord {
     failures: number,
     now: Instant,
   ): readonly NodeName[] {
+    const known = this.#rivalsSince;
+    this.#rivalsSince = new Map(rivals.keys().map((name) => [name, known.get(name) ?? now]));
     if (rivals.size === 0) return [];
     const recovery = Math.max(BRIEF, (rise + 1) * Math.max(interval, timeout));
     const doubted = this.isLate ? this.#firstAt ?? now : LONG_AGO;
     const since = (at: Instant): Millis => millisBetween(Math.max(at, doubted) as Instant, now);
     const backoff = nonDisruptiveRetryDelay(failures);
-    const isSteady = (symptom: CheckSymptom): boolean =>
+    const isFull = (name: NodeName, symptom: CheckSymptom): boolean =>
+      OVERLOADS.includes(symptom) && millisBetween(known.get(name) ?? now, now) >= BRIEF;
+    const isSteady = (name: NodeName, symptom: CheckSymptom): boolean =>
       since(this.#unansweredAt) >= backoff && since(this.#failedAt) >=
-        Math.max(
-          recovery,
-          OVERLOADS.includes(symptom) ? Math.min(backoff, DOUBT_OF_ERRORS) : backoff,
-        );
+        Math.max(recovery, isFull(name, symptom) ? Math.min(backoff, DOUBT_OF_ERRORS) : backoff);
     // A failed command does not show that the server is dead, and a stall may have been shared.
     const isDead = (symptom: CheckSymptom): boolean =>
       command === undefined &&
       (symptom === "down" || (symptom === "frozen" && since(this.#unansweredAt) >= recovery));
-    const outdone = [...rivals].filter(([, symptom]) => isSteady(symptom) || isDead(symptom));
+    const outdone = [...rivals].filter(([name, symptom]) =>
+      isSteady(name, symptom) || isDead(symptom)
+    );
     if (outdone.length > 0) {
       this.#outdidAt = now;
       this.#outdidRush = outdone.some(([, symptom]) => symptom !== "wrong" && symptom !== "down");

@@ -166,8 +166,13 @@ Deno.test("a rush soon after a failover for errors is a new fault, and moves the
 
 for (const [symptom, full] of Object.entries({ BUSY, SLOW, WAITING })) {
   Deno.test(`a standby's earlier errors hold the address on a ${symptom} node only briefly`, () => {
-    const cases = [[ERROR, 14_000, AWAY], [ERROR, 8000, []], [FROZEN, 14_000, []]] as const;
-    for (const [fault, last, actions] of cases) {
+    const cases = [
+      [ERROR, 14_000, 8000, AWAY],
+      [ERROR, 20_000, 5000, []],
+      [ERROR, 4000, 8000, []],
+      [FROZEN, 14_000, 8000, []],
+    ] as const;
+    for (const [fault, last, lasts, actions] of cases) {
       const rig = site("60s");
       for (const pause of [MINUTE, MINUTE, MINUTE, MINUTE, last]) {
         rig.check = (node) => node === n2 ? fault : null;
@@ -176,7 +181,7 @@ for (const [symptom, full] of Object.entries({ BUSY, SLOW, WAITING })) {
         rig.during(pause);
       }
       rig.check = (node) => node === n1 ? full : null;
-      assertEquals(rig.during(3000), actions, fault.detail);
+      assertEquals(rig.during(lasts), actions, `${fault.detail}, ${last} ms before ${lasts} ms`);
     }
   });
 }
