@@ -1,4 +1,5 @@
 /** Formats a reason as a clause that can follow "because" or a colon. */
+import { quoteShellArgument } from "../base/mod.ts";
 import { describeFlaw } from "./flaw.ts";
 import { describeBan, describeEndOfBan } from "./state/ban.ts";
 import type { ClusterDecisionReason } from "./reason.ts";
@@ -78,6 +79,9 @@ const FORMATTERS: {
         `you are sure that the node is powered off, run: hb fence confirm ${holder}`
       : `the disk of ${path} does not move with ${resource}. To repair the configuration, ` +
         `run: ${command}`,
+  diskBusy: ({ resource, path, holder }) =>
+    `${holder} could not unmount ${path} when ${resource} stopped. End the other processes that ` +
+    `fuser -vm ${quoteShellArgument(path)} lists there, then run: hb cleanup ${resource}`,
   diskMountedTwice: ({ path, nodes }) => `${nodes.join(" and ")} have both mounted ${path}`,
   failures: ({ resource, node, count, threshold, retryAt }) =>
     `${resource} reached its migration threshold on ${node} (fail count ${count}, ` +

@@ -2,7 +2,7 @@
  * Ends a standby whose successor has failed. The guard can only predict a takeover, and a script
  * would otherwise reboot the one node on which the service works.
  */
-import { allowsReaction, banAppliesToNode, type NodeName, type UnitName } from "../../model/mod.ts";
+import { allowsReaction, type NodeName, type UnitName } from "../../model/mod.ts";
 import type { ResourceStatusOnNode, UnitView } from "../../engine/node/mod.ts";
 import {
   describeMissingQuorum,
@@ -36,20 +36,6 @@ const unitsIn = ({ snapshot }: StatusDocument, names: readonly UnitName[]): read
 const reportsOf = (units: readonly UnitView[]): readonly ResourceStatusOnNode[] =>
   units.flatMap(({ resources }) => resources).flatMap(({ on }) => on);
 
-const keepsDisk = ({ resources }: UnitView, { snapshot }: StatusDocument): boolean =>
-  (snapshot.conditions ?? []).some(({ code, resource }) =>
-    code === "disk_unmanaged" && resources.some(({ id }) => id === resource)
-  );
-
-/** False if the administrator has left the service no node, and so means to stop it. */
-function hasSuccessor(unit: UnitView, { snapshot: { nodes, bans = [] } }: StatusDocument): boolean {
-  const names: readonly string[] = [unit.name, ...unit.resources.map(({ id }) => id)];
-  const own = bans.filter(({ resource }) => names.includes(resource));
-  return nodes.some(({ name, standing, witness }) =>
-    standing === "online" && !witness && !own.some((ban) => banAppliesToNode(ban, name))
-  );
-}
-
 /**
  * Describes a service that has left the node, and works on no other although it should. Call it
  * when the wait has ended, because the DC may try a further node until then.
@@ -76,12 +62,9 @@ export function findFailedTakeover(
       const hasFailed = reports.some(({ node: where, lastFailure }) =>
         where !== node && lastFailure !== null && !failures.has(lastFailure.wall)
       );
-      // Only the stop shows that a disk is busy.
-      const isDiskBusy = keepsDisk(unit, document) && !keepsDisk(unit, before) &&
-        hasSuccessor(unit, document);
       const isLost = unit.blocked === null
         ? hasFailed && reports.every(({ busy }) => busy === null || busy === "monitor")
-        : hasFailed || keepServices || isPeerLost || isDiskBusy;
+        : hasFailed || keepServices || isPeerLost || unit.isDiskBusy;
       const text = `${unit.name} is not running: ${unit.blocked ?? "its successor failed"}`;
       return isLost ? { kind: "failed", unit: unit.name, text } : [];
     }

@@ -369,6 +369,7 @@ export class Daemon {
       verifyReadiness: (resources, isRequested) =>
         void this.#services.readiness.verify(resources, isRequested),
       scanFiles: (request) => this.#services.readiness.scanFiles(request),
+      cleanUp: (resource) => this.#services.disks.cleanUp(resource),
       transferReceived: (from, message) => this.#clusterHistory.transfers.receive(from, message),
       panic: (why) => this.#panic(why),
       persist: (state) => store.save(state),

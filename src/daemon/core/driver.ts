@@ -97,6 +97,7 @@ export interface EngineEffectHandlers {
   pingVirtualIps(resources: readonly ResourceConfig[]): void;
   verifyReadiness(resources: readonly ResourceConfig[], isRequested: boolean): void;
   scanFiles(request: number): void;
+  cleanUp(resource: ResourceId | null): void;
   transferReceived(from: NodeName, message: EventHistoryMessage): void;
   /** Self-fences this host. Returns only if that fails. */
   panic(why: string): void;
@@ -345,6 +346,8 @@ export class Driver {
         return this.handlers.verifyReadiness(effect.resources, effect.isRequested);
       case "scanFiles":
         return this.handlers.scanFiles(effect.request);
+      case "cleanUp":
+        return this.handlers.cleanUp(effect.resource);
       case "transferReceived":
         return this.handlers.transferReceived(effect.from, effect.message);
       case "panic":

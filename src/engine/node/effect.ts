@@ -2,7 +2,13 @@
 import type { ResourceAgentOperation } from "../executor/mod.ts";
 import type { ArbiterRequest } from "../arbiter/mod.ts";
 import type { FenceAgentOperation } from "../fencing/mod.ts";
-import type { Event, InheritedLease, NodeName, ResourceConfig } from "../../model/mod.ts";
+import type {
+  Event,
+  InheritedLease,
+  NodeName,
+  ResourceConfig,
+  ResourceId,
+} from "../../model/mod.ts";
 import type { ReconfigurationEffect } from "../reconfiguration/mod.ts";
 import type { EventHistoryMessage, WireMessage } from "../wire/mod.ts";
 import type { SavedState } from "./saved_state.ts";
@@ -61,6 +67,8 @@ export type Effect =
   }
   /** Hashes the compared files again. A later `hostObserved` input repeats the request's number. */
   | { readonly kind: "scanFiles"; readonly request: number }
+  /** Forgets the failed unmounts of a resource, or of all if it is null. */
+  | { readonly kind: "cleanUp"; readonly resource: ResourceId | null }
   /** Self-fences this host immediately, as configured by `panic` in [fencing]. */
   | { readonly kind: "panic"; readonly why: string }
   /**

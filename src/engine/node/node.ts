@@ -587,7 +587,7 @@ export class Node {
     const { self, executor, settingExpiry, manualControl, runtimeSettings } = this.#parts;
     this.#out.push(...this.#commands.settle(now));
     this.#adoptSettings(settingExpiry.end(now));
-    runtimeSettings.applyLocally(self, this.#activeConfig.config, executor);
+    this.#out.push(...runtimeSettings.applyLocally(self, this.#activeConfig.config, executor));
     manualControl.update(this.#activeConfig.config, now);
   }
 

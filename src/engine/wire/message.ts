@@ -215,6 +215,7 @@ const BLOCKED = v.object({
    * null.
    */
   unsureOf: v.optional(v.nullable(node), null),
+  isDiskBusy: v.optional(v.literal(true)),
 });
 export interface BlockedUnit extends Infer<typeof BLOCKED> {}
 

@@ -10,7 +10,12 @@
  */
 import * as v from "valibot";
 import type { ResourceId } from "../names.ts";
-import { brandedNameSchema, type Infer, LENGTH_LIMITED_TEXT_SCHEMA } from "../schema.ts";
+import {
+  brandedNameSchema,
+  type Infer,
+  LENGTH_LIMITED_TEXT_SCHEMA,
+  WHOLE_NUMBER_SCHEMA,
+} from "../schema.ts";
 
 export const DISK_SCHEMA = v.object({
   resource: brandedNameSchema<ResourceId>(),
@@ -22,9 +27,11 @@ export const DISK_SCHEMA = v.object({
   isMounted: v.boolean(),
   /**
    * The expected effect of the resource's stop. The disk is `held` if something else uses it, and
-   * `kept` if the node mounts it at boot. A stop that fails to unmount it reports `held`.
+   * `kept` if the node mounts it at boot. After a failed unmount, it is `busy` until a cleanup.
    */
-  atStop: v.optional(v.picklist(["unmounted", "held", "kept"]), "held"),
+  atStop: v.optional(v.picklist(["unmounted", "held", "kept", "busy"]), "held"),
+  /** A login's process that would fail the unmount. It can end at any time, so no plan reads it. */
+  shellPid: v.optional(WHOLE_NUMBER_SCHEMA),
   /** Of the file system. Null if unknown. */
   uuid: v.nullable(LENGTH_LIMITED_TEXT_SCHEMA),
   /** The World Wide Names of the underlying drives, sorted and joined. Null if unknown. */

@@ -386,7 +386,8 @@ export class SimulatedCluster {
       case "verifyReadiness":
         return this.readiness.verify(name, daemon, effect.resources);
       case "scanFiles":
-        // Simulated hosts have no files.
+      case "cleanUp":
+        // Simulated hosts have no files or disks.
         return;
       case "panic":
         return this.#panic(name, effect.why);

@@ -49,6 +49,12 @@ hostScenario("a disk that a unit requires is never mounted twice", {}, async (ho
     }
     assertEquals(await n1.shell("systemctl show -p MainPID nginx"), before);
   };
+  const assertShellRefusesMove = async (): Promise<void> => {
+    await n1.shell(`systemd-run --unit=login --slice=user.slice \\
+      script -c 'cd /srv/data; exec sleep 999' /dev/null; until pgrep -fx 'sleep 999'; do sleep 0.1; done`);
+    await assertRefusesMove(/terminal on n1 \(PID \d+\) is in \/srv\/data/);
+    await n1.shell("systemctl kill -s KILL login; systemctl stop login; systemctl reset-failed");
+  };
   const step = async (name: string, play: () => Promise<void>): Promise<void> =>
     assert(await context.step(name, play), "the later steps did not run");
 
@@ -121,6 +127,29 @@ hostScenario("a disk that a unit requires is never mounted twice", {}, async (ho
       await status(/^CLUSTER WARN: Failover not possible: .* \/srv\/data does not move with/);
     });
 
+    await step("a shell in the disk refuses a move", assertShellRefusesMove);
+
+    await step("a cleanup repeats an unmount that has failed", async () => {
+      const hold = "systemd-run --unit=job -p Type=exec sh -c 'cd /srv/data; exec sleep 998'";
+      const remedy = /fuser -vm \/srv\/data.* (hb cleanup [\w-]+)/;
+      const fail = async (...command: string[]): Promise<string> => {
+        await n1.shell(`${hold}; until pgrep -fx 'sleep 998'; do sleep 0.1; done`);
+        const { code, output } = await n2.hb(...command);
+        assertEquals([code, await mounters()], [1, "n1"], output);
+        await n1.shell("systemctl stop job");
+        return remedy.exec(output.replaceAll(/\s+/g, " "))![1]!;
+      };
+      const cleanup = await fail("standby", "n1");
+      await n1.shell(`systemctl is-active nginx && ${cleanup}`);
+      await move("n2");
+      await move("n1");
+      await n1.shell(await fail("ban", GROUP_NAME, "n1"));
+      await awaitBothReportActive(hosts, "n2");
+      assertEquals(await mounters(), "n2");
+      await n1.shell(`hb clear ${GROUP_NAME}`);
+      await move("n1");
+    });
+
     await step("a mount in a private namespace keeps the service on its node", async () => {
       await n1.shell("systemd-run --unit=side -p Type=exec -p BindPaths=/srv/data:/mnt sleep 999");
       assert((await n1.hb("move", GROUP_NAME, "n2", "--timeout", "10s")).code !== 0);
@@ -148,6 +177,7 @@ hostScenario("a disk that a unit requires is never mounted twice", {}, async (ho
       await n1.shell("hb set fencing.enabled false");
       await status(/^CLUSTER OK/);
       assertEquals(await n1.shell("systemctl show -p MainPID nginx"), before);
+      await assertShellRefusesMove();
       await move("n2");
       assertEquals(await mounters(), "n2");
       await move("n1");

@@ -65,6 +65,7 @@ class DriverFixture {
       transferReceived: () => void this.log.push("transferReceived"),
       verifyReadiness: () => void this.log.push("verifyReadiness"),
       scanFiles: () => void this.log.push("scanFiles"),
+      cleanUp: () => void this.log.push("cleanUp"),
       pingVirtualIps: () => void this.log.push("ping virtual IPs"),
       ping: () => void this.log.push("ping"),
       panic: (why) => void this.log.push(`panic ${why}`),

@@ -5,10 +5,15 @@
  * not be older than an operation's result:
  * - A probe ends only after the first scan of its configuration.
  * - A start reports its unmanaged disks as mounted before it begins.
- * - A stop unmounts its unmanaged disks if it can, and reports the result before it ends.
+ * - A stop unmounts its unmanaged disks if it can, and reports the result before it ends. So does a
+ *   probe that finds the resource stopped after a failed unmount.
  */
 import { ok, refuse, type Result } from "../../../base/mod.ts";
-import type { RawAgentRunResult, ResourceAgentOperation } from "../../../engine/executor/mod.ts";
+import {
+  interpretAgentOutcome,
+  type RawAgentRunResult,
+  type ResourceAgentOperation,
+} from "../../../engine/executor/mod.ts";
 import type { ResourceReadinessProblem } from "../../../engine/node/mod.ts";
 import { runHostUtility } from "../../../host/process/run_tool.ts";
 import { guard } from "../../../host/system/guard.ts";
@@ -36,6 +41,7 @@ import {
 } from "./devices.ts";
 import { type Identity, readIdentity, UNKNOWN_IDENTITY } from "./identity.ts";
 import { findMounts, mayMount, type Mount } from "./mounts.ts";
+import { findShells } from "./shells.ts";
 import { isNeeded, unmount } from "./unmount.ts";
 
 const PART = "the disk scan";
@@ -61,8 +67,11 @@ export class DiskWatch {
   /** By device. A disk is read again when it is mounted or unmounted. */
   #identities = new Map<string, Identity & { readonly isMounted: boolean }>();
   readonly #starting = new Set<ResourceId>();
-  /** The mount points that a stop has failed to unmount. Another move would fail too. */
-  readonly #busy = new Set<string>();
+  /**
+   * The mount points that a stop has failed to unmount, with the resource's last action. Another
+   * move would fail too.
+   */
+  readonly #busy = new Map<string, "start" | "stop">();
   /** Counts the starts and stops. Each outdates a scan in progress. */
   #changes = 0;
   #queue: Promise<unknown> = Promise.resolve();
@@ -105,11 +114,14 @@ export class DiskWatch {
     if (action === "probe" && resource.agent.class === "systemd") {
       const outcome = await run();
       await this.#scanIfDue();
+      const { verdict } = interpretAgentOutcome(resource.agent, action, outcome);
+      if (verdict === "stopped" && this.#busyOf(id).length > 0) await this.#release(id);
       return outcome;
     }
     const hasDisk = this.#disks?.some((disk) => disk.resource === id);
     if (!hasDisk || (action !== "start" && action !== "stop")) return await run();
     if (action === "start") this.#starting.add(id);
+    for (const path of this.#busyOf(id)) this.#busy.set(path, action);
     // The engine is still executing the step that has ordered this operation.
     await Promise.resolve();
     this.#publish(this.#disks ?? []);
@@ -128,6 +140,14 @@ export class DiskWatch {
     return outcome;
   }
 
+  /** A running resource may move again. The engine probes a stopped one, which repeats the unmount. */
+  cleanUp(id: ResourceId | null): void {
+    for (const path of this.#busyOf(id).filter((path) => this.#busy.get(path) === "start")) {
+      this.#busy.delete(path);
+      this.#task.runNow();
+    }
+  }
+
   close(): void {
     this.#task.close();
   }
@@ -136,6 +156,11 @@ export class DiskWatch {
     const isDue = (): boolean => this.#scanned !== this.config();
     if (!isDue()) return ok([]);
     return await this.#enqueue(async () => isDue() ? await this.#scan(true) : ok([]));
+  }
+
+  #busyOf(id: ResourceId | null): readonly string[] {
+    return (this.#disks ?? []).filter(({ resource }) => resource === (id ?? resource))
+      .map(({ path }) => path).filter((path) => this.#busy.has(path));
   }
 
   async #release(id: ResourceId): Promise<void> {
@@ -159,8 +184,9 @@ export class DiskWatch {
     this.#changes += 1;
     await this.#enqueue(() => this.#scan(false));
     for (const { path, isMounted } of mine()) {
-      if (isMounted && tried.has(path)) this.#busy.add(path);
+      if (isMounted && tried.has(path)) this.#busy.set(path, "stop");
     }
+    this.#publish(this.#disks ?? []);
   }
 
   async #predictStop(mount: Mount, places: number): Promise<Disk["atStop"]> {
@@ -225,6 +251,7 @@ export class DiskWatch {
     );
     const known = this.#identities;
     this.#identities = new Map();
+    let shellIn: Awaited<ReturnType<typeof findShells>> | undefined;
     for (const mount of this.#mounts) {
       const { resource, path, unit } = mount;
       const device = await findDevice(mount.source, this.run);
@@ -257,7 +284,12 @@ export class DiskWatch {
       const seemsShared = isMounted && showsSharing(mount, identity);
       if (!isMounted) this.#busy.delete(path);
       const atStop = isHidden ? "held" : await this.#predictStop(mount, places.length);
-      disks.push({ resource, path, unit, isMounted, atStop, uuid, wwn, seemsShared });
+      const disk: Disk = { resource, path, unit, isMounted, atStop, uuid, wwn, seemsShared };
+      // Filesystem, which has no units, kills the users of its disk.
+      const mayFail = isMounted && atStop === "unmounted" && mount.stopped.length > 0 &&
+        (unit === null || sharingOf(disk, this.peers()) !== "own");
+      const shellPid = mayFail ? (shellIn ??= await findShells(this.run))(path) : undefined;
+      disks.push(shellPid === undefined ? disk : { ...disk, shellPid });
     }
     const unmanagedFirst = disks.toSorted((a, b) => Number(!a.unit) - Number(!b.unit));
     return ok({ disks: unmanagedFirst.slice(0, MAX_DISKS), absent });
@@ -283,7 +315,7 @@ export class DiskWatch {
       disk.unit === null ? disk : {
         ...disk,
         isMounted: disk.isMounted || this.#starting.has(disk.resource),
-        atStop: this.#busy.has(disk.path) ? "held" : disk.atStop,
+        atStop: this.#busy.has(disk.path) ? "busy" : disk.atStop,
       }
     );
     if (JSON.stringify(disks) === JSON.stringify(this.#disks)) return;

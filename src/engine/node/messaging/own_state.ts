@@ -95,6 +95,8 @@ export const describeBlockedUnits = (
     unit,
     why: truncateWithEllipsis(formatReasonClause(reason), maxReasonLength(blocked.length)),
     unsureOf: reason.kind === "unknown" ? reason.node : null,
+    ...reason.kind === "nowhere" && reason.objections.some(({ kind }) => kind === "diskBusy") &&
+      { isDiskBusy: true },
   }));
 
 export const buildPublishedNodeState = (

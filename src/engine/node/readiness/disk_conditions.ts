@@ -5,6 +5,7 @@ import {
   commandToManageDisk,
   type Condition,
   conditionOf,
+  formatReasonClause,
   isMountedTwice,
   managerOfDisk,
   mayBeSameDisk,
@@ -43,13 +44,12 @@ export function diskConditionsOf(
     }
     const { node, resource, unit } = held;
     const command = commandToManageDisk({ resource, unit }, config, managerOfDisk(held, disks));
-    return conditionOf(
-      "disk_unmanaged",
-      `Disk not managed: ${path} stays mounted on ${node} when ${resource} stops, so hb starts ` +
-        `${resource} on no other node until ${node} has unmounted it or is fenced. To move the ` +
-        `disk with it, run: ${command}`,
-      { resource },
-    );
+    const text = held.atStop === "busy"
+      ? formatReasonClause({ kind: "diskBusy", resource, path, holder: node })
+      : `${path} stays mounted on ${node} when ${resource} stops, so hb starts ${resource} on no ` +
+        `other node until ${node} has unmounted it or is fenced. To move the disk with it, run: ` +
+        command;
+    return conditionOf("disk_unmanaged", `Disk not managed: ${text}`, { resource });
   });
   // Conditions with one subject share a key, and each command takes the next free name.
   return [...Map.groupBy(found, ({ code, resource }) => `${code} ${resource}`).values()]

@@ -148,6 +148,8 @@ export function* judge(
     if ((service.promoted || check) && from && to) {
       switchovers.push({ unit: service.unit, from, to, check });
     }
+    const shell = from && to && describeShellInDisk(service, from, before);
+    if (shell) return { problem: refusal(shell, [service], "Leave that directory") };
     const flaw = from && to && successors.newFlawOf(service.unit, from, to);
     if (!flaw) continue;
     const { reason, remedy } = describeFlaw(flaw);
@@ -233,6 +235,14 @@ function* judgeArrival(
   if (lag === undefined && service.promoted && isUp(service, next)) return null;
   const waitsFor = lag ?? successors.delayOf(service, next.name);
   return { problem: `${waitsFor}. Nothing was changed`, waitsFor };
+}
+
+/** The stop could not unmount that disk, which would end in an outage or a fencing. */
+function describeShellInDisk({ id }: Service, node: NodeName, state: ClusterState): string | null {
+  const disk = state.nodes.find(({ name }) => name === node)?.disks
+    ?.find(({ resource, shellPid }) => resource === id && shellPid !== undefined);
+  return disk === undefined ? null : `a terminal on ${node} (PID ${disk.shellPid}) is in ` +
+    `${disk.path}, so that disk cannot be unmounted`;
 }
 
 /** An address may run on a node that lacks a service which works elsewhere, but serves no site. */

@@ -388,6 +388,8 @@ export interface UnitView extends DesiredState {
    * none.
    */
   readonly unsureOf: NodeName | null;
+  /** A failed unmount keeps it from a node that could otherwise take over. */
+  readonly isDiskBusy?: true;
   readonly resources: readonly ResourceView[];
   /** Each node's score and its components. Empty unless this node is DC. */
   readonly scores: readonly {

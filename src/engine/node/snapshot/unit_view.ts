@@ -123,6 +123,7 @@ function viewUnit(
     ...wasStarted || sources.mayRunUnreported ? {} : { cold: true },
     blocked: obstacle?.why ?? null,
     unsureOf: obstacle?.unsureOf ?? null,
+    ...obstacle?.isDiskBusy && { isDiskBusy: true },
     resources: unit.members.flatMap((member) => {
       const desired = desiredStateOf(parts.get(member.id), sources);
       const overlaps = overlapping.includes(member) ? { overlaps: true } as const : {};

@@ -29,7 +29,7 @@ import { isActiveFailedOrChanging, resourceStatusOn } from "../input/resource_st
 export const disksOn = (node: ClusterNodeState, { nodes }: ClusterState): readonly Disk[] =>
   node.disks ??
     nodes.flatMap(({ disks = [] }) => disks)
-      .filter(({ atStop, isMounted }) => isMounted && atStop === "held")
+      .filter(({ atStop, isMounted }) => isMounted && (atStop === "held" || atStop === "busy"))
       .map((disk) => ({ ...disk, isMounted: false }));
 
 /** Why the disk's resource must not start on `node`, or null. It never stops a running resource. */
@@ -55,6 +55,10 @@ export function diskConflictOf(
   const holder = others.find((other) => mayHold(other, disk, state)) ??
     (manager ? node : undefined);
   if (holder === undefined) return null;
+  const isBusy = holder.disks?.some((one) => one.path === path && one.atStop === "busy");
+  if (isBusy && isReporting(holder)) {
+    return { kind: "diskBusy", resource, path, holder: holder.name };
+  }
   // A node without hb would not learn of the new resource, and keep its mount.
   const unmanaged = [disk, ...holder.disks ?? []].find((one) => one.path === path && one.unit);
   const isPredicted = holder.departure === undefined && holder.standing === "offline";
