@@ -49,12 +49,16 @@ hostScenario("a disk that a unit requires is never mounted twice", {}, async (ho
     }
     assertEquals(await n1.shell("systemctl show -p MainPID nginx"), before);
   };
-  const assertShellRefusesMove = async (): Promise<void> => {
-    await n1.shell(`systemd-run --unit=login --slice=user.slice \\
-      script -c 'cd /srv/data; exec sleep 999' /dev/null; until pgrep -fx 'sleep 999'; do sleep 0.1; done`);
-    await assertRefusesMove(/terminal on n1 \(PID \d+\) is in \/srv\/data/);
-    await n1.shell("systemctl kill -s KILL login; systemctl stop login; systemctl reset-failed");
+  /** Runs `play` while a process with a terminal is in /srv/data. PAM gives a login its UID. */
+  const withShell = async (host: BootedHost, isLogin: boolean, play: () => Promise<void>) => {
+    await host.shell(`systemd-run --unit=shell --slice=user.slice script -c '
+      ${isLogin ? "echo 0 >/proc/self/loginuid &&" : ""} cd /srv/data && exec sleep 999' /dev/null
+      until pgrep -fx 'sleep 999'; do sleep 0.1; done`);
+    await play();
+    await host.shell("systemctl kill -s KILL shell; systemctl stop shell; systemctl reset-failed");
   };
+  const assertShellRefusesMove = (): Promise<void> =>
+    withShell(n1, true, () => assertRefusesMove(/terminal on n1 \(PID \d+\) is in \/srv\/data/));
   const step = async (name: string, play: () => Promise<void>): Promise<void> =>
     assert(await context.step(name, play), "the later steps did not run");
 
@@ -129,6 +133,21 @@ hostScenario("a disk that a unit requires is never mounted twice", {}, async (ho
 
     await step("a shell in the disk refuses a move", assertShellRefusesMove);
 
+    await step("a shell beneath the mount refuses nothing", () =>
+      withShell(n2, true, async () => {
+        await move("n2");
+        await move("n1");
+      }));
+
+    await step("a terminal that stops with the service refuses nothing", async () => {
+      const dropIn = `${UNITS}/nginx.service.d/shell.conf`;
+      await n1.write(dropIn, "[Service]\nExecStopPost=-/usr/bin/pkill -fx 'sleep 999'\n");
+      await n1.shell("systemctl daemon-reload");
+      await withShell(n1, false, () => move("n2"));
+      await n1.shell(`rm ${dropIn}; systemctl daemon-reload`);
+      await move("n1");
+    });
+
     await step("a cleanup repeats an unmount that has failed", async () => {
       const hold = "systemd-run --unit=job -p Type=exec sh -c 'cd /srv/data; exec sleep 998'";
       const remedy = /fuser -vm \/srv\/data.* (hb cleanup [\w-]+)/;
@@ -137,8 +156,11 @@ hostScenario("a disk that a unit requires is never mounted twice", {}, async (ho
         const { code, output } = await n2.hb(...command);
         assertEquals([code, await mounters()], [1, "n1"], output);
         await n1.shell("systemctl stop job");
-        return remedy.exec(output.replaceAll(/\s+/g, " "))![1]!;
+        const printed = remedy.exec(output.replaceAll(/\s+/g, " "))?.[1];
+        assert(printed, output);
+        return printed;
       };
+      await n1.shell(await fail("move", GROUP_NAME, "n2", "--timeout", "5s"));
       const cleanup = await fail("standby", "n1");
       await n1.shell(`systemctl is-active nginx && ${cleanup}`);
       await move("n2");

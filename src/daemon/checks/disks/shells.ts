@@ -1,17 +1,19 @@
-/** Finds the logins whose working directory keeps a disk busy. */
+/** Finds a login whose working directory keeps a disk busy. */
 import type { RunUtility } from "../../../host/system/utility.ts";
 
-/** A service can have a terminal too, as under screen, but its stop ends that. */
-const LIST = `for pid in $(ps a -o pid=); do
-  grep -q :/user.slice/ "/proc/$pid/cgroup" && echo "$pid $(readlink "/proc/$pid/cwd")"
+/**
+ * A service can have a terminal too, as under tmux, but it has no login UID. A shell that entered
+ * the directory before the mount is on another device. The path comes first, because stat would
+ * hang on a dead network share.
+ */
+const FIND = `for pid in $(ps a -o pid=); do
+  case $(readlink "/proc/$pid/cwd")/ in "$0"/*) ;; *) continue ;; esac
+  grep -qvx 4294967295 "/proc/$pid/loginuid" &&
+    [ "$(stat -Lc %d "/proc/$pid/cwd")" = "$(stat -c %d "$0")" ] && echo "$pid" && exit
 done 2>/dev/null`;
 
-/** Returns a function that gives the PID of such a process in or below a directory. */
-export async function findShells(run: RunUtility): Promise<(path: string) => number | undefined> {
-  const { output } = await run(["sh", "-c", LIST], 65_536);
-  const shells = [...output.matchAll(/^(\d+) (\/.*)$/gm)];
-  return (path) => {
-    const [, pid] = shells.find(([, , directory]) => `${directory}/`.startsWith(`${path}/`)) ?? [];
-    return pid === undefined ? undefined : Number(pid);
-  };
+/** Returns its PID, if there is one. */
+export async function findShell(mountPoint: string, run: RunUtility): Promise<number | undefined> {
+  const { output } = await run(["sh", "-c", FIND, mountPoint], 64);
+  return /^\d+$/.test(output) ? Number(output) : undefined;
 }

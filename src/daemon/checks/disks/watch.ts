@@ -41,7 +41,7 @@ import {
 } from "./devices.ts";
 import { type Identity, readIdentity, UNKNOWN_IDENTITY } from "./identity.ts";
 import { findMounts, mayMount, type Mount } from "./mounts.ts";
-import { findShells } from "./shells.ts";
+import { findShell } from "./shells.ts";
 import { isNeeded, unmount } from "./unmount.ts";
 
 const PART = "the disk scan";
@@ -251,7 +251,6 @@ export class DiskWatch {
     );
     const known = this.#identities;
     this.#identities = new Map();
-    let shellIn: Awaited<ReturnType<typeof findShells>> | undefined;
     for (const mount of this.#mounts) {
       const { resource, path, unit } = mount;
       const device = await findDevice(mount.source, this.run);
@@ -288,7 +287,7 @@ export class DiskWatch {
       // Filesystem, which has no units, kills the users of its disk.
       const mayFail = isMounted && atStop === "unmounted" && mount.stopped.length > 0 &&
         (unit === null || sharingOf(disk, this.peers()) !== "own");
-      const shellPid = mayFail ? (shellIn ??= await findShells(this.run))(path) : undefined;
+      const shellPid = mayFail ? await findShell(path, this.run) : undefined;
       disks.push(shellPid === undefined ? disk : { ...disk, shellPid });
     }
     const unmanagedFirst = disks.toSorted((a, b) => Number(!a.unit) - Number(!b.unit));
