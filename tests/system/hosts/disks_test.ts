@@ -49,16 +49,22 @@ hostScenario("a disk that a unit requires is never mounted twice", {}, async (ho
     }
     assertEquals(await n1.shell("systemctl show -p MainPID nginx"), before);
   };
-  /** Runs `play` while a process with a terminal is in /srv/data. PAM gives a login its UID. */
-  const withShell = async (host: BootedHost, isLogin: boolean, play: () => Promise<void>) => {
+  /** Runs `play` while a process with a terminal is in the directory. PAM gives a login its UID. */
+  const withShell = async (
+    host: BootedHost,
+    { isLogin = true, directory = "/srv/data" },
+    play: () => Promise<void>,
+  ): Promise<void> => {
     await host.shell(`systemd-run --unit=shell --slice=user.slice script -c '
-      ${isLogin ? "echo 0 >/proc/self/loginuid &&" : ""} cd /srv/data && exec sleep 999' /dev/null
+      ${
+      isLogin ? "echo 0 >/proc/self/loginuid &&" : ""
+    } cd ${directory} && exec sleep 999' /dev/null
       until pgrep -fx 'sleep 999'; do sleep 0.1; done`);
     await play();
     await host.shell("systemctl kill -s KILL shell; systemctl stop shell; systemctl reset-failed");
   };
-  const assertShellRefusesMove = (): Promise<void> =>
-    withShell(n1, true, () => assertRefusesMove(/terminal on n1 \(PID \d+\) is in \/srv\/data/));
+  const assertShellRefusesMove = (directory?: string): Promise<void> =>
+    withShell(n1, { directory }, () => assertRefusesMove(/terminal on n1 .* is in \/srv\/data/));
   const step = async (name: string, play: () => Promise<void>): Promise<void> =>
     assert(await context.step(name, play), "the later steps did not run");
 
@@ -131,10 +137,10 @@ hostScenario("a disk that a unit requires is never mounted twice", {}, async (ho
       await status(/^CLUSTER WARN: Failover not possible: .* \/srv\/data does not move with/);
     });
 
-    await step("a shell in the disk refuses a move", assertShellRefusesMove);
+    await step("a shell in the disk refuses a move", () => assertShellRefusesMove());
 
     await step("a shell beneath the mount refuses nothing", () =>
-      withShell(n2, true, async () => {
+      withShell(n2, {}, async () => {
         await move("n2");
         await move("n1");
       }));
@@ -143,7 +149,7 @@ hostScenario("a disk that a unit requires is never mounted twice", {}, async (ho
       const dropIn = `${UNITS}/nginx.service.d/shell.conf`;
       await n1.write(dropIn, "[Service]\nExecStopPost=-/usr/bin/pkill -fx 'sleep 999'\n");
       await n1.shell("systemctl daemon-reload");
-      await withShell(n1, false, () => move("n2"));
+      await withShell(n1, { isLogin: false }, () => move("n2"));
       await n1.shell(`rm ${dropIn}; systemctl daemon-reload`);
       await move("n1");
     });
@@ -200,6 +206,10 @@ hostScenario("a disk that a unit requires is never mounted twice", {}, async (ho
       await status(/^CLUSTER OK/);
       assertEquals(await n1.shell("systemctl show -p MainPID nginx"), before);
       await assertShellRefusesMove();
+      // Like a btrfs subvolume, a nested mount has another device number.
+      await n1.shell("mkdir /srv/data/sub && mount -t tmpfs none /srv/data/sub");
+      await assertShellRefusesMove("/srv/data/sub");
+      await n1.shell("umount /srv/data/sub");
       await move("n2");
       assertEquals(await mounters(), "n2");
       await move("n1");

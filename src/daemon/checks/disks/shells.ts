@@ -2,14 +2,15 @@
 import type { RunUtility } from "../../../host/system/utility.ts";
 
 /**
- * A service can have a terminal too, as under tmux, but it has no login UID. A shell that entered
- * the directory before the mount is on another device. The path comes first, because stat would
- * hang on a dead network share.
+ * A service can have a terminal too, as under tmux, but it has no login UID. The path leads
+ * elsewhere for a container, and for a shell that entered it before the mount. The text is compared
+ * first, because any other access would hang on a dead network share.
  */
 const FIND = `for pid in $(ps a -o pid=); do
-  case $(readlink "/proc/$pid/cwd")/ in "$0"/*) ;; *) continue ;; esac
-  grep -qvx 4294967295 "/proc/$pid/loginuid" &&
-    [ "$(stat -Lc %d "/proc/$pid/cwd")" = "$(stat -c %d "$0")" ] && echo "$pid" && exit
+  path=$(readlink "/proc/$pid/cwd")
+  case $path/ in "$0"/*) ;; *) continue ;; esac
+  grep -qvx 4294967295 "/proc/$pid/loginuid" && [ "$path" -ef "/proc/$pid/cwd" ] &&
+    echo "$pid" && exit
 done 2>/dev/null`;
 
 /** Returns its PID, if there is one. */
