@@ -14,6 +14,7 @@ export const RELEASE_COMMITS = {
   "0.7.0": "7953a1e",
   "0.8.0": "65eb189",
   "0.9.0": "cd4ffa3",
+  "0.10.0": "ff55085",
 } as const;
 export type Release = keyof typeof RELEASE_COMMITS;
 export const ALL_RELEASES = Object.keys(RELEASE_COMMITS) as readonly Release[];

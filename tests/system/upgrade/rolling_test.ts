@@ -21,9 +21,9 @@ fromRelease(
     await admin.apply(n3);
     for (const host of hosts) await eventuallyMatches(() => guardsOn(host), /job\.service\.d/);
 
-    // The last release grants no permits, so a start guard would block the job.
+    // The last release must grant the permits for these start guards.
     await admin.replace(OLD, n2, n1, n3);
-    assertEquals(await Promise.all(hosts.map(guardsOn)), ["", "", ""]);
+    for (const host of hosts) await eventuallyMatches(() => guardsOn(host), /job\.service\.d/);
     assertEquals(await readPid(), pid);
     await n1.shell("hb move job n2");
     await awaitState(n2, "job", "running");

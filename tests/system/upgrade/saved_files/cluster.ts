@@ -21,6 +21,10 @@ agent = "ocf:heartbeat:Dummy"
 name = "checked"
 agent = "ocf:heartbeat:Dummy"
 check = { command = ["/bin/true"], timeout = "30s" }
+[[resource]]
+name = "moved"
+agent = "ocf:heartbeat:Dummy"
+prefer = ["n2"]
 `;
 
 /** No server listens on this port of the node, so each alert stays undelivered. */
@@ -60,12 +64,15 @@ export async function recordCluster(executable: string): Promise<Files> {
 }
 
 async function changeSettings(n1: LabNode): Promise<void> {
-  const config = await Deno.readTextFile(`${n1.directory}/cluster.toml`);
+  const config = (await Deno.readTextFile(`${n1.directory}/cluster.toml`))
+    .replace("[cluster]", "$&\nauto_failback = true");
   await Deno.writeTextFile(`${n1.directory}/new.toml`, config + RESOURCES + ALERT);
   await hb(n1, `apply ${n1.directory}/new.toml`);
   await hb(n1, "attribute n1 site north");
   await hb(n1, "ban app n2");
   await hb(n1, "stop batch");
+  await n1.sees("moved", "n2", TIMEOUT_MS);
+  await hb(n1, "move moved n1");
   await hb(n1, "standby n2");
   for (const unit of ["vip", "app", "legacy"]) await n1.sees(unit, "n1", TIMEOUT_MS);
   await hb(n1, "unmanage legacy");

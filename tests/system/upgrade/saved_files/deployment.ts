@@ -4,9 +4,10 @@ import { sh } from "../../../../src/cli/ssh/host.ts";
 import { STATE_DIRECTORY } from "../../../../src/model/mod.ts";
 import type { BootedHost } from "../../../support/lab/booted_host.ts";
 import { BootedLab } from "../../../support/lab/booted_lab.ts";
+import { grant } from "../../../unit/cli/acl.ts";
 import { EVENTUAL_TIMEOUT_MS, SERVICE_ADDRESS } from "../../e2e/scenario.ts";
 import { enableSsh } from "../../hosts/ssh_access.ts";
-import { ADOPTED_FILE, type Files, NAMED_FILE, readFiles } from "./files.ts";
+import { ADOPTED_FILE, type Files, NAMED_FILE, readFiles, REMOVED_FILE } from "./files.ts";
 
 const CONFIG = "/etc/nginx/nginx.conf";
 
@@ -24,6 +25,8 @@ export async function recordDeployment(executable: string): Promise<Files> {
       // The record contains a copy of every file in this directory.
       await host.shell("find /etc/nginx -mindepth 1 -delete");
       await host.write(ADOPTED_FILE, "# Empty\n");
+      await host.write(REMOVED_FILE, "# Empty\n");
+      grant(`/proc/${host.init}/root${REMOVED_FILE}`, "access");
       await host.write(CONFIG, configOf("page1"));
       await host.shell("systemctl mask --now firewalld && systemctl restart nginx");
     }
@@ -33,9 +36,10 @@ export async function recordDeployment(executable: string): Promise<Files> {
     );
     await Promise.all([awaitShared(n1, n2, CONFIG), awaitShared(n2, n1, CONFIG)]);
     await n1.write(NAMED_FILE, "# Empty\n");
+    await n1.shell(`rm ${REMOVED_FILE}`);
     for (const page of ["page2", "page3"]) {
       await n1.write(CONFIG, `${configOf(page)}include ${NAMED_FILE};\n`);
-      await n1.shell("hb deploy nginx --yes");
+      await n1.shell("hb deploy nginx --yes --delete");
     }
     await awaitShared(n1, n2, NAMED_FILE);
     return await readFiles(n1, STATE_DIRECTORY, "deployments");

@@ -10,6 +10,9 @@ export const NAMED_FILE = "/srv/named.conf";
 /** Like `NAMED_FILE`, but the configuration already includes it at the set-up. */
 export const ADOPTED_FILE = "/srv/adopted.conf";
 
+/** This file has an ACL, and the first deployment removes it. */
+export const REMOVED_FILE = "/etc/nginx/removed.conf";
+
 interface Node {
   shell(script: string): Promise<string>;
 }

@@ -30,7 +30,7 @@ import { fakeIo } from "../../../unit/cli/fake_io.ts";
 import { alert } from "../../../unit/daemon/alerts_rig.ts";
 import { statusDocumentOf } from "../../../unit/views/status/documents.ts";
 import type { Release } from "../release.ts";
-import { ADOPTED_FILE, NAMED_FILE } from "./files.ts";
+import { ADOPTED_FILE, NAMED_FILE, REMOVED_FILE } from "./files.ts";
 import { openDirectory, readState } from "./state_reader.ts";
 import { assertWhole } from "./whole.ts";
 
@@ -191,7 +191,7 @@ const hostWith = (directory: string): RootShellHost =>
     close: () => Promise.resolve(),
   });
 
-async function readDeployments({ directory, text }: SavedFile): Promise<void> {
+async function readDeployments({ directory, text, isSince }: SavedFile): Promise<void> {
   const record = await readRecord(hostWith(directory), NGINX);
   assertWhole(record, JSON.parse(text));
   const path = "/etc/nginx/nginx.conf";
@@ -200,6 +200,7 @@ async function readDeployments({ directory, text }: SavedFile): Promise<void> {
     ...record.revisions.map((one) => one.before[path]),
   ];
   assertMatch(entries.map((entry) => atob(entry?.content ?? "")).join(), /page3.*page2.*page1/s);
+  if (isSince("0.10.0")) assertEquals(record.revisions.at(-1)?.before[REMOVED_FILE]?.hasAcl, true);
 }
 
 const namedFiles = (isSince: SavedFile["isSince"]): readonly string[] => [

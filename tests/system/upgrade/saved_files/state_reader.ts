@@ -62,6 +62,10 @@ export async function readState({ directory, text, isSince }: SavedFile): Promis
     assertWhole(record, JSON.parse(settings["replicas/db-cluster/n1"]!.value!));
     assertWhole(record, { primary: "n1", resource: "redis", current: ["n1"] });
   }
+  if (isSince("0.10.0")) {
+    const move = KINDS.lastingMove.valueIn(settings, "moved" as UnitName);
+    assertEquals(move, { stage: "ending", to: n1 });
+  }
 }
 
 /** The engine keeps a setting that it cannot parse, but does not act on it. */
