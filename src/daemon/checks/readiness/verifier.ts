@@ -55,8 +55,9 @@ export class StartPrerequisiteVerifier {
     private readonly host: () => HostFacts,
     private readonly turn: (input: EngineInput) => void,
     requirements?: () => readonly Requirement[],
-    private readonly verifyDisks = (): Promise<readonly ResourceReadinessProblem[]> =>
-      Promise.resolve([]),
+    private readonly verifyDisks: (
+      isRequested: boolean,
+    ) => Promise<readonly ResourceReadinessProblem[]> = () => Promise.resolve([]),
   ) {
     this.#observer = new HostObserver(
       self,
@@ -95,7 +96,7 @@ export class StartPrerequisiteVerifier {
     };
     const [programs, disks] = await Promise.all([
       verifyAgentsAndRunPreflights(resources, this.host(), this.#closed.signal, runPreflight),
-      this.verifyDisks(),
+      this.verifyDisks(isRequested),
       this.#observer.refresh(resources),
     ]);
     this.#resources = resources;
