@@ -183,6 +183,11 @@ export const CONDITION_MESSAGES: Readonly<Record<ConditionCode, Explanation>> = 
     "Two nodes write to [one file system](../operate/readiness.md#a-disk-is-mounted-twice). Stop " +
     "the service, unmount the disk on both nodes, and check it.",
   ],
+  disk_busy: [
+    ["Disk busy"],
+    "A stop [could not free the disk](../operate/readiness.md#a-busy-disk), so the service stays " +
+    "on its node. Remove the disk's users, and run the command in the message.",
+  ],
   disk_unmanaged: [
     ["Disk not managed"],
     "A service's [disk stays mounted](../operate/readiness.md#a-mount-is-no-resource) after its " +

@@ -58,6 +58,8 @@ export interface UnescapedCliIo {
   readonly print: (text: string) => void;
   /** Writes the text and a newline to standard error, without escaping. */
   readonly printError: (text: string) => void;
+  /** Changes the working directory to the root. */
+  readonly leaveDirectory: () => void;
   /** True if standard output is a terminal. */
   readonly isTerminal: boolean;
   /** True if standard output is a terminal and NO_COLOR is not set. */

@@ -31,7 +31,7 @@
  * delay the daemon's first heartbeat.
  */
 import { findClosestSpelling, ok } from "../base/mod.ts";
-import { FILE_SCAN_OPTION, PGSQL_LOGIN_OPTION } from "../model/mod.ts";
+import { DISK_USERS_OPTION, FILE_SCAN_OPTION, PGSQL_LOGIN_OPTION } from "../model/mod.ts";
 import { parseArguments } from "./arguments.ts";
 import { printInternalError } from "./bug.ts";
 import type { Command, CommandWithHeading, ParsedArgs } from "./command.ts";
@@ -215,6 +215,10 @@ async function runCommand(args: readonly string[], io: CliIo): Promise<number> {
   if (args[0] === FILE_SCAN_OPTION) {
     io.print(await (await import("../daemon/mod.ts")).runFileScanLazily());
     return ExitCode.done;
+  }
+  if (args[0] === DISK_USERS_OPTION) {
+    const isServed = await (await import("../daemon/mod.ts")).serveDiskRequestLazily(io.print);
+    return isServed ? ExitCode.done : ExitCode.usage;
   }
   const [name, ...rest] = joinSubcommand(spellOutName(args));
   if (name === undefined) {

@@ -97,6 +97,7 @@ export const productionCliIo: UnescapedCliIo = {
   },
   hostFacts: collectHostFacts,
   isUpgradePending,
+  leaveDirectory: () => Deno.chdir("/"),
   request: sendControlRequest,
   runDaemon,
   agentHost: (node) => buildAgentExecutionEnvironment("test", node, null),

@@ -145,3 +145,12 @@ export function otherNewlyStoppedUnits(
       !now.has(name)
     );
 }
+
+/** The warning about a disk of these resources that a stop has failed to free. */
+export const findBusyDisk = (
+  resources: readonly ResourceView[],
+  { snapshot }: StatusDocument,
+): string | undefined =>
+  snapshot.conditions?.find(({ code, resource }) =>
+    code === "disk_busy" && resources.some(({ id }) => id === resource)
+  )?.text;

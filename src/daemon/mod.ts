@@ -63,6 +63,7 @@ export {
   runFileScanLazily,
   runLocalHealthCheckLazily,
   runPgsqlLoginLazily,
+  serveDiskRequestLazily,
   tryLinksLazily,
 } from "./on_demand.ts";
 export { NODE_NAME_FILE } from "./core/paths.ts";

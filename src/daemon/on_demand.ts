@@ -4,6 +4,7 @@ import type * as agents from "./agent/run_agent.ts";
 import type * as fences from "./fence/run_fence.ts";
 import type * as sbd from "./fence/sbd_check.ts";
 import type * as files from "./checks/observe/files.ts";
+import type * as disks from "./checks/disks/users/child.ts";
 import type * as scan from "./checks/scan/scan.ts";
 import type * as output from "./checks/readiness/server_output.ts";
 import type * as checks from "./checks/probe/local_check.ts";
@@ -30,6 +31,9 @@ export const clusterMountsLazily: typeof files.clusterMounts = async (...args) =
 
 export const runFileScanLazily: typeof scan.runFileScan = async () =>
   await (await import("./checks/scan/scan.ts")).runFileScan();
+
+export const serveDiskRequestLazily: typeof disks.serveDiskRequest = async (...args) =>
+  await (await import("./checks/disks/users/child.ts")).serveDiskRequest(...args);
 
 export const redactServerOutputLazily: typeof output.redactServerOutput = async (...args) =>
   await (await import("./checks/readiness/server_output.ts")).redactServerOutput(...args);

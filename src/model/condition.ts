@@ -68,6 +68,7 @@ export const CONDITIONS = {
   split_brain: critical("partition", "Check the data after hb has stopped the duplicates"),
   split_brain_occurred: warning("partition", "Check the data, then run: hb acknowledge"),
   disk_mounted_twice: critical("partition", "Unmount the disk on both nodes, and check it"),
+  disk_busy: warning("partition", "Remove the users of the disk, and run hb cleanup"),
   disk_unmanaged: warning("partition", "Add the mount to the group of its service"),
   service_failed: critical("partition", "Fix the cause, then run: hb cleanup RESOURCE"),
   not_running: critical("partition", "Find the cause with: hb explain RESOURCE"),

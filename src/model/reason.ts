@@ -115,7 +115,7 @@ interface ExclusionReasons {
   otherConfig: { node: NodeName };
   /** `command` makes the disk a resource. It is null if `holder` could not receive that change. */
   diskInUse: { resource: ResourceId; path: string; holder: NodeName; command: string | null };
-  diskBusy: { resource: ResourceId; path: string; holder: NodeName };
+  diskBusy: { resource: ResourceId; path: string; holder: NodeName; users: string | null };
   diskMountedTwice: { path: string; nodes: readonly NodeName[] };
   failures: Retried & { resource: ResourceId; node: NodeName; count: number; threshold: number };
   /**

@@ -79,9 +79,13 @@ const FORMATTERS: {
         `you are sure that the node is powered off, run: hb fence confirm ${holder}`
       : `the disk of ${path} does not move with ${resource}. To repair the configuration, ` +
         `run: ${command}`,
-  diskBusy: ({ resource, path, holder }) =>
-    `${holder} could not unmount ${path} when ${resource} stopped. End the other processes that ` +
-    `fuser -vm ${quoteShellArgument(path)} lists there, then run: hb cleanup ${resource}`,
+  diskBusy: ({ resource, path, holder, users }) =>
+    `the disk of ${path} stayed in use on ${holder} after ${resource} stopped` +
+    (users === null
+      ? `. Find its users there with fuser -vm ${quoteShellArgument(path)}, findmnt, losetup, ` +
+        "swapon or exportfs, and remove them"
+      : `: ${users}. End or unmount those`) +
+    `, then run: hb cleanup ${resource}`,
   diskMountedTwice: ({ path, nodes }) => `${nodes.join(" and ")} have both mounted ${path}`,
   failures: ({ resource, node, count, threshold, retryAt }) =>
     `${resource} reached its migration threshold on ${node} (fail count ${count}, ` +

@@ -27,6 +27,7 @@ import {
   describeFailedStop,
   describeOperationsInProgress,
   explainWhyUnmanaged,
+  findBusyDisk,
   formatResourceListSuffix,
   nodesRunningResourceOperand,
   otherNewlyStoppedUnits,
@@ -143,6 +144,8 @@ function judgeStop(
   if (!hasTargetRoleStopped(target)) return WAITING_FOR_REQUEST_PROPAGATION;
   const places = possiblyActiveNodesOf(target, document.snapshot);
   if (places.length === 0) {
+    const busy = findBusyDisk(target.resources, document);
+    if (busy !== undefined) return { kind: "failed", text: busy };
     const besides = otherNewlyStoppedUnits(target, before, document);
     return progressIfResourceStateUnknown(target.resources, document) ?? {
       kind: "done",

@@ -83,7 +83,8 @@ import { createHostPowerControl, selfFenceHost } from "../fence/panic.ts";
 import { prefetchAndLockProgramPages } from "../../host/system/realtime.ts";
 import { adviseOnPerl } from "../agent/perl.ts";
 import { verifyCrmAttributeIsRunnable } from "../agent/tools.ts";
-import { AgentRunner } from "../agent/run_agent.ts";
+import { AgentRunner, runAgentOperation } from "../agent/run_agent.ts";
+import { DiskOperations } from "../checks/disks/operations.ts";
 import { FenceOperationRunner } from "../fence/run_fence.ts";
 import { detectWatchdogResetOncePerBoot } from "../fence/watchdog_reset.ts";
 import { CrashLoopBackoff } from "../state/crash_loop.ts";
@@ -296,6 +297,11 @@ export class Daemon {
       report: (facts) => this.#driver.post({ kind: "databases", facts }),
       warn: (text) => this.#logger.warning(text),
     });
+    const disks = new DiskOperations(
+      this.#services.disks,
+      (operation) => runAgentOperation(operation, agents),
+      (text) => this.#logger.warning(text),
+    );
     this.#runner = new AgentRunner(
       agents,
       (operation, outcome, took) =>
@@ -305,7 +311,7 @@ export class Daemon {
       this.#drainer,
       {
         around: (operation, run) =>
-          this.#services.disks.around(operation, async () => {
+          disks.around(operation, async () => {
             if (operation.action === "start") await this.#startGuards.awaitUpdate();
             return await this.#databases.around(operation, run);
           }),
@@ -369,7 +375,7 @@ export class Daemon {
       verifyReadiness: (resources, isRequested) =>
         void this.#services.readiness.verify(resources, isRequested),
       scanFiles: (request) => this.#services.readiness.scanFiles(request),
-      cleanUp: (resource) => this.#services.disks.cleanUp(resource),
+      cleanUp: (resource) => disks.cleanUp(resource),
       transferReceived: (from, message) => this.#clusterHistory.transfers.receive(from, message),
       panic: (why) => this.#panic(why),
       persist: (state) => store.save(state),

@@ -129,7 +129,7 @@ export class DaemonBackgroundServices {
         if (input.kind === "hostObserved") this.#sharedFiles.note(input.facts.files);
       },
       () => requirementsOf(this.config, self),
-      () => this.disks.verify(),
+      (isRequested) => this.disks.verify(isRequested),
     );
     this.disks = new DiskWatch(
       self,

@@ -7,7 +7,10 @@ import { asNodeName, type ClusterConfig, type NodeName } from "../../model/mod.t
 import { LeftoverResourceStopper } from "../../engine/node/mod.ts";
 import { describeEvent } from "../../views/status/mod.ts";
 import { AgentTraitsCache } from "../agent/metadata.ts";
-import { AgentRunner } from "../agent/run_agent.ts";
+import { AgentRunner, runAgentOperation } from "../agent/run_agent.ts";
+import { mayMount } from "../checks/disks/mounts.ts";
+import { DiskOperations } from "../checks/disks/operations.ts";
+import { DiskWatch } from "../checks/disks/watch.ts";
 import { hostAddressTracker } from "../vip/vip.ts";
 import { hostname } from "../../host/facts/host.ts";
 import { statOrNull } from "../../host/file/stat.ts";
@@ -112,6 +115,12 @@ async function runStops(
 ): Promise<void> {
   const host = buildAgentExecutionEnvironment(config.name, self, paths);
   const done = Promise.withResolvers<void>();
+  const watch = new DiskWatch(self, () => config, () => {});
+  const disks = new DiskOperations(
+    watch,
+    (one) => runAgentOperation(one, host),
+    (text) => logger.warning(text),
+  );
   const runner = new AgentRunner(
     host,
     (operation, outcome, took) => {
@@ -120,6 +129,14 @@ async function runStops(
     },
     undefined,
     ({ level, text }) => logger[level](text),
+    undefined,
+    {
+      around: async (operation, run) => {
+        if (mayMount(operation.resource)) await watch.scanIfDue();
+        return await disks.around(operation, run);
+      },
+      after: () => Promise.resolve(),
+    },
   );
   const step = (): void => {
     const { effects, isDone } = stop.step(bootNow());
@@ -143,5 +160,6 @@ async function runStops(
   stop.takeAgents(await catalog.load(config.resources, host), bootNow());
   step();
   await done.promise;
+  watch.close();
   await catalog.close();
 }

@@ -18,6 +18,7 @@ import {
   type ResourceConfig,
   type ResourceId,
   type ResourceReport,
+  type StopPurpose,
 } from "../../model/mod.ts";
 import { actionTimeoutOf } from "./agent/agent_traits.ts";
 import { areAllChangedResourcesBusy, ResourceReportDeltaTracker } from "./changes.ts";
@@ -191,12 +192,13 @@ export class Executor {
     action: DispatchedActionName,
     instruction: DispatchedActionId,
     meta: Readonly<Record<string, string>> = {},
+    purpose?: StopPurpose,
   ): void {
     const record = this.#records.get(id);
     if (record === undefined || isStaleActionFromDc(record, instruction)) return;
     record.instruction = { ...instruction, finished: false };
     this.#changes.note(record);
-    this.#begin(record, { action, meta });
+    this.#begin(record, { action, meta, purpose });
   }
 
   /**

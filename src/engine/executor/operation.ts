@@ -8,6 +8,7 @@ import type {
   PublishEventEffect,
   ResourceConfig,
   SingleHealthCheckRunSettings,
+  StopPurpose,
   WallTime,
 } from "../../model/mod.ts";
 import type { UnitRestart } from "./monitoring/unit_restart.ts";
@@ -55,6 +56,7 @@ export interface ResourceAgentOperation {
    * the DC requested it.
    */
   readonly isLocal?: true;
+  readonly purpose?: StopPurpose;
   /** After this time the agent's process group is killed. */
   readonly timeout: Millis;
 }

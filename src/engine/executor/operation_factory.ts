@@ -26,7 +26,7 @@ export class AgentOperationFactory {
    */
   action(
     record: ExecutorResourceState,
-    { action, meta, isLocal }: RequestedResourceAction,
+    { action, meta, isLocal, purpose }: RequestedResourceAction,
   ): ResourceAgentOperation {
     const mayBeFrozen = (action === "stop" || action === "demote") &&
       record.config?.check !== undefined &&
@@ -39,6 +39,7 @@ export class AgentOperationFactory {
       ...mayBeFrozen ? { resumesService: true } : {},
       ...scope === undefined ? {} : { defaultParams: { [NFS_SCOPE_PARAM]: scope } },
       ...isLocal && { isLocal },
+      ...purpose && { purpose },
       ...{ depth: 0, interval: 0, role: null, meta },
     });
   }

@@ -7,6 +7,7 @@ import type {
   DispatchedActionName,
   LiveMigrationReport,
   NodeName,
+  StopPurpose,
 } from "../../model/mod.ts";
 
 export interface RequestedResourceAction {
@@ -18,6 +19,7 @@ export interface RequestedResourceAction {
    * Another node may then take over before the action has finished.
    */
   readonly isLocal?: true;
+  readonly purpose?: StopPurpose;
 }
 
 /**

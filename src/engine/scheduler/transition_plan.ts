@@ -9,6 +9,7 @@ import type {
   NodeName,
   ResourceId,
   Score,
+  StopPurpose,
   UnitName,
 } from "../../model/mod.ts";
 import type { Wait } from "./problem.ts";
@@ -62,6 +63,7 @@ export interface PlannedAction {
   /** The meta attributes that the agent receives (OCF_RESKEY_CRM_meta_…). */
   readonly meta: Readonly<Record<string, string>>;
   readonly because: ClusterDecisionReason;
+  readonly purpose?: StopPurpose;
 }
 
 /** An id such as `start vip on node1`, which is unique within a plan. */

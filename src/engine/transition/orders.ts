@@ -60,7 +60,7 @@ export class InFlightActions {
     const limited = limits.cluster < Infinity || limits.node < Infinity;
     const inTurn = limited ? ready.toSorted((one, other) => turn(one) - turn(other)) : ready;
     const loads = new Map<NodeName, number>();
-    return inTurn.filter(({ node, resource, kind, meta }) => {
+    return inTurn.filter(({ node, resource, kind, meta, purpose }) => {
       const running = this.#inFlight.get(keyOf(node, resource));
       if (running !== undefined) {
         if (!interrupts(kind, running)) return false;
@@ -72,7 +72,13 @@ export class InFlightActions {
       loads.set(node, isWithinLimits ? load + 1 : load);
       if (!isWithinLimits) return false;
       this.#serial += 1;
-      const order = { serial: this.#serial, resource, action: kind, meta };
+      const order = {
+        serial: this.#serial,
+        resource,
+        action: kind,
+        meta,
+        ...purpose && { purpose },
+      };
       this.#inFlight.set(keyOf(node, resource), { node, order, acknowledged: false, sentAt: null });
       this.#latest.set(keyOf(node, resource), this.#serial);
       return true;

@@ -22,6 +22,7 @@ import {
   PENDING_FENCING_SCHEMA,
   type ResourceId,
   SETTINGS_SCHEMA,
+  STOP_PURPOSES,
   type UnitName,
   WHOLE_NUMBER_SCHEMA,
   wholeNumberSchemaUpTo,
@@ -264,6 +265,7 @@ const ORDER = v.object({
    * Usually there are none. For a clone notification, they list all affected resources and nodes.
    */
   meta: nameKeyedRecordSchema(v.pipe(v.string(), v.maxLength(MAX_RESOURCE_INSTANCES * 100))),
+  purpose: v.optional(v.picklist(STOP_PURPOSES)),
 });
 export interface DispatchedAction extends Infer<typeof ORDER> {}
 

@@ -40,6 +40,7 @@ export const SO_COOKIE = 57;
 /** Flags of open(2) and memfd_create(2). */
 export const O_WRONLY = 1;
 export const O_RDWR = 2;
+export const O_EXCL = 0o200;
 export const O_NOCTTY = 0o400;
 export const O_NONBLOCK = 0o4000;
 export const O_CLOEXEC = 0o2000000;
@@ -192,6 +193,16 @@ const open = () =>
       reboot: { parameters: ["i32"], result: "i32" },
       flock: { parameters: ["i32", "i32"], result: "i32" },
       lgetxattr: { parameters: ["buffer", "buffer", "buffer", "usize"], result: "isize" },
+      statx: {
+        parameters: ["i32", "buffer", "i32", "u32", "buffer"],
+        result: "i32",
+        optional: true,
+      },
+      unshare: { parameters: ["i32"], result: "i32" },
+      setns: { parameters: ["i32", "i32"], result: "i32" },
+      fchdir: { parameters: ["i32"], result: "i32" },
+      mount: { parameters: ["pointer", "buffer", "pointer", "u64", "pointer"], result: "i32" },
+      umount2: { parameters: ["buffer", "i32"], result: "i32" },
       fnmatch: { parameters: ["buffer", "buffer", "i32"], result: "i32" },
       strerror: { parameters: ["i32"], result: "pointer" },
       __errno_location: { parameters: [], result: "pointer" },

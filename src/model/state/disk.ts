@@ -1,8 +1,10 @@
 /**
  * The block devices that resources mount, as each node reports them.
  *
+ * A disk is *free* if no file system has its device open, in any mount namespace. A stop frees it.
+ *
  * A disk is *unmanaged* if a systemd unit mounts it as a dependency, and no resource that runs with
- * the unit is that mount. systemd leaves it mounted when the unit stops, so hb tries to unmount it.
+ * the unit is that mount. It is then an implicit member, which starts and stops with the unit.
  *
  * No identifier proves that two nodes have the same disk, because clones of a virtual machine have
  * equal UUIDs. A start is therefore refused unless the disks are known to differ, but a double mount
@@ -10,12 +12,10 @@
  */
 import * as v from "valibot";
 import type { ResourceId } from "../names.ts";
-import {
-  brandedNameSchema,
-  type Infer,
-  LENGTH_LIMITED_TEXT_SCHEMA,
-  WHOLE_NUMBER_SCHEMA,
-} from "../schema.ts";
+import { brandedNameSchema, type Infer, LENGTH_LIMITED_TEXT_SCHEMA } from "../schema.ts";
+
+/** Makes hb the child process that finds and ends the users of a disk. */
+export const DISK_USERS_OPTION = "--internal-disk-users";
 
 export const DISK_SCHEMA = v.object({
   resource: brandedNameSchema<ResourceId>(),
@@ -23,15 +23,20 @@ export const DISK_SCHEMA = v.object({
   path: LENGTH_LIMITED_TEXT_SCHEMA,
   /** The mount unit of an unmanaged disk, or null if the resource itself is the mount. */
   unit: v.nullable(LENGTH_LIMITED_TEXT_SCHEMA),
-  /** Also true while a start may be mounting it. */
+  /** The disk is not free, or a start may be mounting it. Always false for a share. */
   isMounted: v.boolean(),
   /**
-   * The expected effect of the resource's stop. The disk is `held` if something else uses it, and
-   * `kept` if the node mounts it at boot. After a failed unmount, it is `busy` until a cleanup.
+   * The expected effect of the resource's stop. The disk is `held` if no stop will free it, and
+   * `kept` if the node mounts it at boot. If a stop has failed to free it, it is `busy` until it is
+   * free or a cleanup runs.
    */
   atStop: v.optional(v.picklist(["unmounted", "held", "kept", "busy"]), "held"),
-  /** A login's process that would fail the unmount. It can end at any time, so no plan reads it. */
-  shellPid: v.optional(WHOLE_NUMBER_SCHEMA),
+  /** A stop is running that may succeed although the disk stays busy. */
+  isInDoubt: v.optional(v.literal(true)),
+  /** The processes that a stop would have to end. They come and go, so no plan depends on them. */
+  strangers: v.optional(LENGTH_LIMITED_TEXT_SCHEMA),
+  /** The processes and mounts that keep the disk from being free after a stop, if hb found any. */
+  holders: v.optional(LENGTH_LIMITED_TEXT_SCHEMA),
   /** Of the file system. Null if unknown. */
   uuid: v.nullable(LENGTH_LIMITED_TEXT_SCHEMA),
   /** The World Wide Names of the underlying drives, sorted and joined. Null if unknown. */
@@ -70,3 +75,11 @@ export function sharingOf(disk: Disk, peers: readonly Disk[]): Sharing {
   if (others.length > 0 && same.length === 0) return "own";
   return disk.uuid !== null && same.some(({ uuid }) => uuid !== null) ? "shared" : "unknown";
 }
+
+/**
+ * Why the DC has ordered a stop, if the resource may start again on its node. Such a stop succeeds
+ * even if the disk stays busy, and the node's report then keeps the resource there. Any other stop
+ * fails, so that the node is fenced.
+ */
+export const STOP_PURPOSES = ["restart", "planned"] as const;
+export type StopPurpose = typeof STOP_PURPOSES[number];

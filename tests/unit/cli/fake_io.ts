@@ -168,6 +168,7 @@ export function fakeIo(scene: FakeIoSetup = {}): FakeIo {
       tools: null,
       socket: null,
     }),
+    leaveDirectory: () => {},
     runOperation: () => Promise.resolve(exitedOutcome(0)),
     queryAgent: () => Promise.resolve(null),
     whyNotRun: () => Promise.resolve(null),

@@ -1,20 +1,15 @@
 /** Finds the block device behind the source of a mount, and where it is mounted. */
 import { ok, refuse, type Result } from "../../../base/mod.ts";
 import type { StandbyReadinessProblem } from "../../../engine/node/mod.ts";
+import { O_CLOEXEC, O_EXCL, O_NONBLOCK } from "../../../host/system/libc.ts";
 import { runForParsing, type RunUtility } from "../../../host/system/utility.ts";
+import { type MountEntry, parseMountTable } from "./mount_table.ts";
 import type { Mount } from "./mounts.ts";
 
 export interface Device {
   readonly path: string;
   /** Null if the path is no block device. */
   readonly number: number | null;
-}
-
-/** A line of mountinfo; see proc(5). */
-export interface KernelMount {
-  readonly path: string;
-  readonly isBind: boolean;
-  readonly isWritable: boolean;
 }
 
 /** The forms of mount(8), which the agent `Filesystem` passes on. */
@@ -63,37 +58,31 @@ export function describeAbsentDevice(
   return { kind: hasProvider ? "inconclusive" : "device", reason };
 }
 
-/** The mounts of each block device, by its number. */
+/** The mounts of each block device in the daemon's namespace, by the device's number. */
 export async function readKernelMounts(
   run: RunUtility,
-): Promise<Result<ReadonlyMap<number, readonly KernelMount[]>, string>> {
+): Promise<Result<ReadonlyMap<number, readonly MountEntry[]>, string>> {
   const { status, output } = await runForParsing(
     run,
     ["grep", " - [^ ]* /dev/", "/proc/self/mountinfo"],
   );
   if (status > 1) return refuse(`cannot read the mounts: ${output}`);
-  const lines = output.split("\n").filter((line) => line !== "").map((line) => {
-    const [[, , , root, path = ""] = [], [type, source = "", options = ""] = []] = line.split(" - ")
-      .map((half) => half.split(" ").map(unescaped));
-    // A subvolume has a root of its own too.
-    const isBind = root !== "/" && type !== "btrfs";
-    return { source, path, isBind, isWritable: options.startsWith("rw") };
-  });
-  const mounts = new Map<number, readonly KernelMount[]>();
-  for (const [source, found] of Map.groupBy(lines, ({ source }) => source)) {
+  const mounts = new Map<number, readonly MountEntry[]>();
+  for (const [source, found] of Map.groupBy(parseMountTable(output), ({ source }) => source)) {
     const number = (await deviceAt(source))?.number ?? null;
     if (number !== null) mounts.set(number, [...mounts.get(number) ?? [], ...found]);
   }
   return ok(mounts);
 }
 
-/** An unmount does not reach a container's private copy of the mount. */
-export async function isMountedInAnyNamespace({ path }: Device, run: RunUtility): Promise<boolean> {
-  const script = 'set -- $(stat -Lc "0x%t 0x%T" -- "$0") && [ $# = 2 ] || exit\n' +
-    "cat /proc/[0-9]*/mountinfo 2>/dev/null | " +
-    'grep -qE "^[0-9]+ [0-9]+ $(($1)):$(($2)) .* - [^ ]+ [^ ]+ rw"';
-  return (await run(["sh", "-c", script, path], 4096)).status !== 1;
-}
+/** These follow makedev(3), for a major number below 4096. */
+export const majorOf = (number: number): number => (number >>> 8) & 0xfff;
+export const minorOf = (number: number): number => (number & 0xff) | ((number >>> 12) & 0xfff00);
 
-const unescaped = (field: string): string =>
-  field.replaceAll(/\\([0-7]{3})/g, (_, code) => String.fromCharCode(parseInt(code, 8)));
+const DRBD_MAJOR = 147;
+
+/** Opening a DRBD device can make a change of its role fail, also on the peer. */
+export const isDrbdDevice = ({ number }: Device): boolean => majorOf(number ?? 0) === DRBD_MAJOR;
+
+/** Each file system claims its device, so this open fails until its last mount has gone. */
+export const EXCLUSIVE: number = O_EXCL | O_NONBLOCK | O_CLOEXEC;

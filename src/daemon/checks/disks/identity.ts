@@ -1,6 +1,7 @@
 /** Reads the facts that distinguish a shared disk from a node's own. */
 import { shellProgram } from "../../../base/mod.ts";
 import type { RunUtility } from "../../../host/system/utility.ts";
+import { type Device, isDrbdDevice } from "./devices.ts";
 import IDENTITY from "./identity.sh" with { type: "text" };
 
 export interface Identity {
@@ -26,10 +27,10 @@ export const UNKNOWN_IDENTITY: Identity = {
 
 const MAX_WWN_LENGTH = 200;
 
-export async function readIdentity(device: string, run: RunUtility): Promise<Identity> {
-  // Opening a DRBD device can make a change of its role fail.
-  if (device.startsWith("/dev/drbd")) return UNKNOWN_IDENTITY;
-  const { output } = await run(["sh", "-c", shellProgram(IDENTITY), "hb-disk", device], 65_536);
+export async function readIdentity(device: Device, run: RunUtility): Promise<Identity> {
+  if (isDrbdDevice(device)) return UNKNOWN_IDENTITY;
+  const argv = ["sh", "-c", shellProgram(IDENTITY), "hb-disk", device.path] as const;
+  const { output } = await run(argv, 65_536);
   const valueOf = (name: string): string | null =>
     new RegExp(`^${name}=(.{1,100})$`, "m").exec(output)?.[1] ?? null;
   const wwns = new Set([...output.matchAll(/^WWN="([^"]+)"/gm)].map(([, wwn]) => wwn));

@@ -13,6 +13,7 @@ import {
   type ResourceId,
   unitsOf,
 } from "../../../model/mod.ts";
+import { showUnitsWith } from "../../agent/show_units.ts";
 
 export interface Mount {
   readonly resource: ResourceId;
@@ -21,7 +22,7 @@ export interface Mount {
   readonly source: string;
   /** Empty if mount(8) detects it. */
   readonly type: string;
-  /** The mount unit, if it stays active after the resource has stopped. */
+  /** The mount unit, if the resource only requires it. */
   readonly unit: string | null;
   /** The units that stop with the resource. */
   readonly stopped: readonly string[];
@@ -31,6 +32,12 @@ export interface Mount {
   readonly startsAtBoot: boolean;
   /** systemd would first start a service that may create the device. */
   readonly hasProvider: boolean;
+}
+
+export interface Survey {
+  readonly mounts: readonly Mount[];
+  /** The units that stop with each systemd resource. */
+  readonly units: ReadonlyMap<ResourceId, readonly string[]>;
 }
 
 type Properties = ReadonlyMap<string, string>;
@@ -43,6 +50,7 @@ const PROPERTIES = `--property=${
   [
     ...new Set([...STARTS, ...STOPS_WITH]),
     ...["Id", "ActiveState", "After", "WantedBy", "RequiredBy", "What", "Where", "Type", "Options"],
+    ...["FragmentPath", "Triggers"],
   ].join()
 }`;
 const BOOT_TARGET = /^(local-fs|remote-fs|sysinit|basic|multi-user|graphical)\.target$/;
@@ -57,7 +65,7 @@ export async function findMounts(
   resources: readonly ResourceConfig[],
   config: ClusterConfig,
   run: RunUtility,
-): Promise<Result<readonly Mount[], string>> {
+): Promise<Result<Survey, string>> {
   const roots = resources.flatMap(({ id, agent }) =>
     agent.class === "systemd" ? [[id, fullSystemdUnitName(agent.type)] as const] : []
   );
@@ -65,7 +73,7 @@ export async function findMounts(
   if (!units.ok) return units;
   const clones = unitsOf(config).filter(({ clone }) => clone !== null);
   const fileSystems = resources.filter(({ agent }) => FILE_SYSTEM_AGENT.test(agent.type));
-  return ok([
+  const mounts = [
     ...resources.flatMap((one) => mountOfAgent(one) ?? []),
     ...roots.flatMap(([id, root]) => {
       // A resource provides a mount only to those that run on its node.
@@ -79,12 +87,34 @@ export async function findMounts(
       return mountsOfUnit(id, root, units.value, new Set(managed.map(([, name]) => name)))
         .filter(({ path }) => root.endsWith(".mount") || !provided.includes(path));
     }),
-  ]);
+  ];
+  return ok({
+    mounts: mounts.filter((one) => !isProvidedByGroup(one, mounts, config)),
+    units: new Map(roots.map(([id, root]) => [id, stoppedWith(root, units.value)])),
+  });
+}
+
+/** A mount that several members require belongs to the first, which stops last. */
+function isProvidedByGroup(
+  { resource, unit }: Mount,
+  all: readonly Mount[],
+  { groups }: ClusterConfig,
+): boolean {
+  const group = unit === null
+    ? undefined
+    : groups.find(({ members }) => members.includes(resource));
+  if (group === undefined || group.meta.ordered === false || group.meta.colocated === false) {
+    return false;
+  }
+  const earlier = group.members.slice(0, group.members.indexOf(resource));
+  return all.some((one) => one.unit === unit && earlier.includes(one.resource));
 }
 
 const withoutFinalSlash = (path: string): string => path.replace(/(?<=.)\/+$/, "");
 
 const isReadOnly = (options = ""): boolean => options.split(",").includes("ro");
+
+const BIND = /(^|,)r?bind(,|$)/;
 
 function mountOfAgent(resource: ResourceConfig): Mount | null {
   const { id, agent, params } = resource;
@@ -102,6 +132,27 @@ function mountOfAgent(resource: ResourceConfig): Mount | null {
 const listed = (unit: Properties | undefined, settings: readonly string[]): readonly string[] =>
   settings.flatMap((setting) => unitListOf(unit, setting));
 
+const startsAtBoot = (unit: Properties | undefined): boolean =>
+  listed(unit, ["WantedBy", "RequiredBy"]).some((one) => BOOT_TARGET.test(one));
+
+/** True if systemd mounts one of the directories at boot. */
+export async function isMountedAtBoot(paths: readonly string[], run: RunUtility): Promise<boolean> {
+  const units = await showUnitsWith(run)(paths, ["Id", "WantedBy", "RequiredBy"]);
+  return units.ok && units.value.values().some(startsAtBoot);
+}
+
+/** True if a unit that does not stop with the resource may need the mount unit now. */
+export async function isNeeded({ unit, stopped }: Mount, run: RunUtility): Promise<boolean> {
+  const [show, users] = [showUnitsWith(run), ["RequiredBy", "BoundBy", "WantedBy"]];
+  const mount = await show([unit ?? ""], ["Id", ...users]);
+  if (!mount.ok) return true;
+  const names = listed(mount.value.get(unit ?? ""), users)
+    .filter((name) => !stopped.includes(name) && !name.endsWith(".automount"));
+  const found = await show(names, ["ActiveState"]);
+  return !found.ok ||
+    found.value.values().some((one) => !/^(inactive|failed)$/.test(one.get("ActiveState")!));
+}
+
 const dependenciesOf = (unit: Properties | undefined, settings = STARTS): readonly string[] =>
   listed(unit, settings).filter((name) => !BOOT_TARGET.test(name) && !OF_HOST.test(name));
 
@@ -117,11 +168,39 @@ async function showWithDependencies(
     if (status !== 0 || shown.length !== names.length) {
       return refuse(`systemctl show failed: ${output.split("\n").at(-1)}`);
     }
-    shown.forEach((unit, at) => units.set(names[at] ?? "", unit));
+    for (const [at, unit] of shown.entries()) {
+      units.set(names[at] ?? "", await asConfigured(unit, run));
+    }
     names = [...new Set(shown.flatMap((unit) => dependenciesOf(unit)))]
       .filter((name) => !units.has(name));
   }
   return ok(units);
+}
+
+/**
+ * For an active mount, systemd shows the kernel's values: `ro` after an error, and the device in
+ * place of a bind mount's directory.
+ */
+async function asConfigured(unit: Properties, run: RunUtility): Promise<Properties> {
+  const isMounted = unit.get("ActiveState") === "active" && unit.get("What")?.startsWith("/dev/");
+  if (!isMounted || !unit.get("FragmentPath")) return unit;
+  const { status, output } = await runForParsing(run, ["systemctl", "cat", "--", unit.get("Id")!]);
+  if (status !== 0) return unit;
+  const file = parseSystemdUnitProperties(output);
+  const options = file.get("Options") ?? "";
+  const source = BIND.test(`${options},${file.get("Type")}`) ? file : unit;
+  return new Map([...unit, ["Options", options], ["What", source.get("What") ?? ""]]);
+}
+
+function stoppedWith(root: string, units: Units): readonly string[] {
+  const started = new Set([root]);
+  for (const name of started) for (const next of dependenciesOf(units.get(name))) started.add(next);
+  const own = units.get(root);
+  const stopped = new Set([root, own?.get("Id") ?? root, ...listed(own, ["Triggers"])]);
+  for (const name of started) {
+    if (listed(units.get(name), STOPS_WITH).some((one) => stopped.has(one))) stopped.add(name);
+  }
+  return [...stopped];
 }
 
 /** @param managed the units of other resources. Each answers for its own dependencies. */
@@ -141,10 +220,7 @@ function mountsOfUnit(
     return names;
   };
   const [started, required] = [reachedBy(STARTS), reachedBy(REQUIRES)];
-  const stopped = new Set([root, units.get(root)?.get("Id") ?? root]);
-  for (const name of started) {
-    if (listed(units.get(name), STOPS_WITH).some((one) => stopped.has(one))) stopped.add(name);
-  }
+  const stopped = stoppedWith(root, units);
   const willStart = (name: string): boolean =>
     name.endsWith(".service") && !MOUNT_HELPER.test(name) && started.has(name) &&
     units.get(name)?.get("ActiveState") !== "active";
@@ -156,11 +232,11 @@ function mountsOfUnit(
       path: unit?.get("Where") ?? "",
       source: unit?.get("What") ?? "",
       type: unit?.get("Type") ?? "",
-      unit: stopped.has(name) ? null : name,
-      stopped: [...stopped],
+      unit: stopped.includes(name) ? null : name,
+      stopped,
       isReadOnly: isReadOnly(unit?.get("Options")),
       isRequired: required.has(name),
-      startsAtBoot: listed(unit, ["WantedBy", "RequiredBy"]).some((one) => BOOT_TARGET.test(one)),
+      startsAtBoot: startsAtBoot(unit),
       hasProvider: [
         ...listed(unit, ["After"]),
         ...devices.flatMap((device) => dependenciesOf(units.get(device))),

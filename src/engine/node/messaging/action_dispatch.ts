@@ -162,7 +162,7 @@ export class ActionDispatch {
     if (orders.length === 0) return;
     const { change, executor, lifecycle, safeguards: { unfencer } } = this.parts;
     const staysRunning = lifecycle.leftByShutdown(change.active.config);
-    for (const { serial, resource, action, meta } of orders) {
+    for (const { serial, resource, action, meta, purpose } of orders) {
       // A shutdown leaves some resources running, such as those that unmanaged resources depend
       // on. Ignore requests to stop or demote them. The DC may send such requests because, like
       // Pacemaker, it does not let an unmanaged dependent block an ordered stop.
@@ -170,7 +170,7 @@ export class ActionDispatch {
       // An action that needs shared storage waits until this node's access is restored (unfenced).
       // The node does not acknowledge the action until then, so the DC keeps resending it.
       const unfencing = ACTIVATING.includes(action) ? unfencer.report.state : "done";
-      if (unfencing === "done") executor.order(resource, action, { epoch, serial }, meta);
+      if (unfencing === "done") executor.order(resource, action, { epoch, serial }, meta, purpose);
       if (unfencing === "blocked") executor.decline(resource, { epoch, serial });
     }
   }

@@ -35,6 +35,12 @@ export function diskConditionsOf(
         { resource },
       );
     }
+    const busy = disks.find(({ atStop }) => atStop === "busy");
+    if (busy !== undefined) {
+      const { resource, node: holder, holders: users = null } = busy;
+      const text = formatReasonClause({ kind: "diskBusy", resource, path, holder, users });
+      return conditionOf("disk_busy", `Disk busy: ${text}`, { resource });
+    }
     const [held] = pairs.find(([one, other]) =>
       one.isMounted && one.atStop !== "unmounted" && !other.isMounted && other.unit !== null &&
       mayBeSameDisk(one, other)
@@ -44,11 +50,10 @@ export function diskConditionsOf(
     }
     const { node, resource, unit } = held;
     const command = commandToManageDisk({ resource, unit }, config, managerOfDisk(held, disks));
-    const text = held.atStop === "busy"
-      ? formatReasonClause({ kind: "diskBusy", resource, path, holder: node })
-      : `${path} stays mounted on ${node} when ${resource} stops, so hb starts ${resource} on no ` +
-        `other node until ${node} has unmounted it or is fenced. To move the disk with it, run: ` +
-        command;
+    const text =
+      `${path} stays mounted on ${node} when ${resource} stops, so hb starts ${resource} on no ` +
+      `other node until ${node} has unmounted it or is fenced. To move the disk with it, run: ` +
+      command;
     return conditionOf("disk_unmanaged", `Disk not managed: ${text}`, { resource });
   });
   // Conditions with one subject share a key, and each command takes the next free name.

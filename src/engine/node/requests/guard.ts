@@ -148,8 +148,11 @@ export function* judge(
     if ((service.promoted || check) && from && to) {
       switchovers.push({ unit: service.unit, from, to, check });
     }
-    const shell = from && to && describeShellInDisk(service, from, before);
-    if (shell) return { problem: refusal(shell, [service], "Leave that directory") };
+    const inUse = from && describeStrangers(service, from, before);
+    if (inUse) {
+      const remedy = `Wait until they have finished, end them${orForce}`;
+      return { problem: `${inUse}. Nothing was changed, because hb would kill them. ${remedy}` };
+    }
     const flaw = from && to && successors.newFlawOf(service.unit, from, to);
     if (!flaw) continue;
     const { reason, remedy } = describeFlaw(flaw);
@@ -237,12 +240,13 @@ function* judgeArrival(
   return { problem: `${waitsFor}. Nothing was changed`, waitsFor };
 }
 
-/** The stop could not unmount that disk, which would end in an outage or a fencing. */
-function describeShellInDisk({ id }: Service, node: NodeName, state: ClusterState): string | null {
+/** The stop would kill those processes, which cannot be undone. */
+function describeStrangers({ id }: Service, node: NodeName, state: ClusterState): string | null {
   const disk = state.nodes.find(({ name }) => name === node)?.disks
-    ?.find(({ resource, shellPid }) => resource === id && shellPid !== undefined);
-  return disk === undefined ? null : `a terminal on ${node} (PID ${disk.shellPid}) is in ` +
-    `${disk.path}, so that disk cannot be unmounted`;
+    ?.find(({ resource, strangers }) => resource === id && strangers !== undefined);
+  return disk === undefined
+    ? null
+    : `processes that hb does not manage use ${disk.path} on ${node}: ${disk.strangers}`;
 }
 
 /** An address may run on a node that lacks a service which works elsewhere, but serves no site. */

@@ -1,8 +1,8 @@
 /** Computes the plan for a running cluster. `mod.ts` describes the stages. */
-import type { UnitName } from "../../../model/mod.ts";
-import type { Problem } from "../problem.ts";
+import type { StopPurpose, UnitName } from "../../../model/mod.ts";
+import type { Problem, Reason } from "../problem.ts";
 import { finished, solveInStages } from "../solve.ts";
-import { indexBy, nameOf, type Schedule, type Step } from "../terms.ts";
+import { type Copy, indexBy, nameOf, type Schedule, type Step } from "../terms.ts";
 import {
   type BlockedUnit,
   formatActionId,
@@ -61,8 +61,20 @@ function idOf({ task, copy, meta }: Step): string {
   return formatActionId(kind as Step["task"], copy.id, copy.host.name);
 }
 
-export const actionsOf = ({ steps }: Schedule): readonly PlannedAction[] =>
-  steps.filter(({ isUnderWay }) => !isUnderWay).map((step) => {
+/** These rule the node out, so a resource that stops for one of them cannot return. */
+const FAULTS: readonly Reason["kind"][] = ["failures", "cannotRun", "held", "noQuorum", "kept"];
+
+function purposeOf({ copy, reason }: Step, starts: ReadonlySet<Copy>): StopPurpose | undefined {
+  if (starts.has(copy) || (reason.kind === "operator" && reason.does === "restarts")) {
+    return "restart";
+  }
+  return copy.host.standing === "leaving" || FAULTS.includes(reason.kind) ? undefined : "planned";
+}
+
+export function actionsOf({ steps }: Schedule): readonly PlannedAction[] {
+  const starts = new Set(steps.flatMap(({ task, copy }) => task === "start" ? copy : []));
+  return steps.filter(({ isUnderWay }) => !isUnderWay).map((step) => {
+    const purpose = step.task === "stop" ? purposeOf(step, starts) : undefined;
     const { task, copy: { id, host, seen }, after, meta, reason } = step;
     const interrupts = seen.isInterruptible && (task === "stop" || task === "demote");
     return {
@@ -74,8 +86,10 @@ export const actionsOf = ({ steps }: Schedule): readonly PlannedAction[] =>
       waits: seen.busy !== undefined && !interrupts,
       meta,
       because: reason,
+      ...purpose && { purpose },
     };
   });
+}
 
 const fencingsOf = ({ fences }: Schedule, input: ScheduleInput): readonly PlannedFencing[] =>
   fences.flatMap(({ host, reason, delay, after }) =>

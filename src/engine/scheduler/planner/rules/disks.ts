@@ -2,9 +2,10 @@
  * Keeps a resource off a node on which it would use a disk that another node has mounted.
  * `model/state/disk.ts` defines the terms.
  *
- * Invariant: no start mounts an unmanaged disk while another node may have it mounted. A stop of
- * hb leaves the host running, so only a report or a fencing shows that a node has released it. A
- * restart in place needs neither, because hb has started the resource nowhere else.
+ * Invariant: no start mounts a disk while another node may have it mounted. A stop of hb leaves the
+ * host running, so only a report or a fencing shows that a node has released it. A restart in place
+ * needs neither, because hb has started the resource nowhere else. While a mount resource is active,
+ * the rules for resources protect its disk, because a stop without a purpose frees it or fails.
  *
  * A plan may rely on a stop to unmount the disk. The report changes with that stop whether it does
  * or not, so the start is planned again.
@@ -55,9 +56,9 @@ export function diskConflictOf(
   const holder = others.find((other) => mayHold(other, disk, state)) ??
     (manager ? node : undefined);
   if (holder === undefined) return null;
-  const isBusy = holder.disks?.some((one) => one.path === path && one.atStop === "busy");
-  if (isBusy && isReporting(holder)) {
-    return { kind: "diskBusy", resource, path, holder: holder.name };
+  const left = holder.disks?.find((one) => one.path === path && isLeftMounted(one, holder));
+  if (left !== undefined && holder !== node && isReporting(holder)) {
+    return { kind: "diskBusy", resource, path, holder: holder.name, users: left.holders ?? null };
   }
   // A node without hb would not learn of the new resource, and keep its mount.
   const unmanaged = [disk, ...holder.disks ?? []].find((one) => one.path === path && one.unit);
@@ -75,6 +76,14 @@ export function diskConflictOf(
 const isReporting = ({ departure, standing, resources }: ClusterNodeState): boolean =>
   departure === undefined && standing !== "offline" && resources !== null;
 
+/** True if the resource's stop should have freed the disk. */
+const isLeftMounted = (
+  { resource, unit, isMounted, atStop }: Disk,
+  node: ClusterNodeState,
+): boolean =>
+  atStop === "busy" || (isMounted && (unit === null || atStop === "unmounted") &&
+    !isActiveFailedOrChanging(resourceStatusOn(node, { id: resource })));
+
 function mayHold(other: ClusterNodeState, disk: Disk, { config }: ClusterState): boolean {
   if (other.disks === undefined) return disk.unit !== null;
   const isCurrent = isReporting(other) || other.departure?.evidence === "reported";
@@ -82,8 +91,13 @@ function mayHold(other: ClusterNodeState, disk: Disk, { config }: ClusterState):
     resource === disk.resource && atStop === "unmounted" && isReporting(other) &&
     isActiveFailedOrChanging(resourceStatusOn(other, { id: resource }));
   return other.disks.some((one) =>
-    one.unit !== null && mayBeSameDisk(disk, one) &&
-    (one.isMounted ? !leaves(one) : !isCurrent && !hasStopped(one, other, config))
+    mayBeSameDisk(disk, one) && (
+      one.unit === null
+        ? one.isMounted && (one.atStop !== "unmounted" || (one.isInDoubt && !isCurrent))
+        : one.isMounted
+        ? !leaves(one)
+        : !isCurrent && !hasStopped(one, other, config)
+    )
   );
 }
 

@@ -1,0 +1,123 @@
+/** Finds the mounts of a target in every mount namespace, and unmounts them there. */
+import { cString, libc, O_CLOEXEC, O_PATH } from "../../../../host/system/libc.ts";
+import { majorOf, minorOf } from "../devices.ts";
+import { type MountEntry, parseMountTable } from "../mount_table.ts";
+import type { Target } from "./format.ts";
+import { allPids, linkOf, mountIdAt, textOf } from "./procfs.ts";
+
+export interface Namespace {
+  /** The file through which a process can enter it. */
+  readonly handle: string;
+  readonly pids: readonly number[];
+  readonly isOwn: boolean;
+  /** It has another user namespace, so the kernel may forbid even root to unmount its copies. */
+  readonly isLocked: boolean;
+  readonly table: readonly MountEntry[];
+}
+
+const CLONE_FS = 0x200;
+const CLONE_NEWNS = 0x20000;
+const MS_REC = 0x4000;
+const MS_PRIVATE = 0x40000;
+const UMOUNT_NOFOLLOW = 8;
+
+/**
+ * Runs `work` on this thread inside the namespace, with /proc as the working directory. It executes
+ * no program there, because a container's user controls those. Returns null if the namespace is gone.
+ */
+function inside<Value>(handle: string, work: () => Value): Value | null {
+  const { open, close, unshare, setns, fchdir } = libc();
+  const [home, proc, there] = [
+    open(cString("/proc/self/ns/mnt"), O_CLOEXEC, 0),
+    open(cString("/proc"), O_PATH | O_CLOEXEC, 0),
+    open(cString(handle), O_CLOEXEC, 0),
+  ];
+  try {
+    if (unshare(CLONE_FS) !== 0 || setns(there, CLONE_NEWNS) !== 0) return null;
+    fchdir(proc);
+    return work();
+  } finally {
+    setns(home, CLONE_NEWNS);
+    [home, proc, there].forEach((fd) => close(fd));
+  }
+}
+
+export function readNamespaces(): readonly Namespace[] {
+  const [own, ownUsers] = ["mnt", "user"].map((kind) => linkOf(`/proc/self/ns/${kind}`));
+  const table = parseMountTable(textOf("/proc/self/mountinfo"));
+  const members = Map.groupBy(allPids(), (pid) => linkOf(`/proc/${pid}/ns/mnt`));
+  // A bind mount can keep a namespace without processes.
+  const handles = new Map([
+    ...table.filter(({ root }) => root.startsWith("mnt:"))
+      .map(({ root, path }) => [root, path] as const),
+    ...[...members].map(([name, [pid]]) => [name, `/proc/${pid}/ns/mnt`] as const),
+  ]);
+  handles.delete("");
+  return [...handles].map(([name, handle]) => {
+    const [pids, isOwn] = [members.get(name) ?? [], name === own];
+    const isLocked = !isOwn && pids.length > 0 && linkOf(`/proc/${pids[0]}/ns/user`) !== ownUsers;
+    // The table of a process omits the mounts outside its root directory.
+    const text = isOwn ? null : inside(handle, () => textOf("self/mountinfo")) ?? "";
+    return { handle, pids, isOwn, isLocked, table: text === null ? table : parseMountTable(text) };
+  });
+}
+
+export interface Selection {
+  /** The superblocks of the target's file system. */
+  readonly superblocks: ReadonlySet<string>;
+  /** The target's mounts and the mounts on them, each before its parent. */
+  readonly mounts: ReadonlyMap<Namespace, readonly MountEntry[]>;
+}
+
+export function select({ path, device }: Target, namespaces: readonly Namespace[]): Selection {
+  const all = namespaces.flatMap(({ table }) => table);
+  const tops = namespaces.flatMap(({ isOwn, table }) => isOwn ? table : [])
+    .filter((one) => one.path === path);
+  const superblocks = new Set(
+    device === null ? tops.map(({ superblock }) => superblock) : [
+      `${majorOf(device.number)}:${minorOf(device.number)}`,
+      ...all.filter((one) => isOnDevice(one, device.number)).map(({ superblock }) => superblock),
+    ],
+  );
+  const isCopy = (one: MountEntry): boolean =>
+    one.path === path &&
+    tops.some((top) => top === one || top.groups.some((group) => one.groups.includes(group)));
+  const mounts = namespaces.map((namespace) => {
+    const children = Map.groupBy(namespace.table, ({ parent }) => parent);
+    const found = new Set(
+      namespace.table.filter((one) => superblocks.has(one.superblock) && (device || isCopy(one))),
+    );
+    for (const { id } of found) for (const child of children.get(id) ?? []) found.add(child);
+    const order = [...found].reverse().sort((a, b) => b.path.length - a.path.length);
+    return [namespace, order] as const;
+  });
+  return { superblocks, mounts: new Map(mounts.filter(([, found]) => found.length > 0)) };
+}
+
+function isOnDevice({ superblock, source }: MountEntry, number: number): boolean {
+  if (!superblock.startsWith("0:") || !source.startsWith("/dev/")) return false;
+  try {
+    const { isBlockDevice, rdev } = Deno.statSync(source);
+    return isBlockDevice === true && rdev === number;
+  } catch {
+    return false;
+  }
+}
+
+/** Returns the mounts that it has unmounted. A busy or covered one stays. */
+export const unmount = (
+  { handle }: Namespace,
+  mounts: readonly MountEntry[],
+  { superblocks }: Selection,
+): readonly MountEntry[] =>
+  inside(handle, () => {
+    const isReachable = ({ id, path }: MountEntry): boolean => mountIdAt(path, ".") === id;
+    // Otherwise the unmount of a chroot's dev/pts would propagate to the host's own /dev/pts.
+    for (const nested of mounts.filter(({ superblock }) => !superblocks.has(superblock))) {
+      if (!isReachable(nested)) continue;
+      libc().mount(null, cString(nested.path), null, BigInt(MS_REC | MS_PRIVATE), null);
+    }
+    return mounts.filter((one) =>
+      isReachable(one) && libc().umount2(cString(one.path), UMOUNT_NOFOLLOW) === 0
+    );
+  }) ?? [];
