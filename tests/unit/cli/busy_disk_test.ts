@@ -1,5 +1,5 @@
 /** Commands that move a service whose disk cannot be unmounted. */
-import { assertEquals, assertMatch } from "@std/assert";
+import { assert, assertEquals, assertMatch } from "@std/assert";
 import { NOTHING_OBSERVED } from "../../../src/engine/node/mod.ts";
 import { asNodeName, asResourceId, type Disk, type NodeName } from "../../../src/model/mod.ts";
 import { Rig } from "../engine/node/rig.ts";
@@ -48,35 +48,62 @@ Deno.test("a standby moves the service if its disk unmounts", async () => {
   assertEquals(placesIn(rig), [n2]);
 });
 
-Deno.test("a standby fails and restores the service if its disk is busy", async () => {
-  const rig = pairWith({ atStop: "busy" });
-  assertMatch(await hb(rig, n1, "standby n1"), FAILS_WITH_REMEDY);
-  assertEquals(placesIn(rig), [n1]);
-  assertMatch(await hb(rig, n1, "standby n1"), FAILS_WITH_REMEDY);
-  assertMatch(await hb(rig, n2, "status"), /fuser\s+-vm\s+\/srv/);
-});
+for (const unit of [DISK.unit, null]) {
+  const kind = unit === null ? "managed" : "unmanaged";
 
-Deno.test("a ban fails if a busy disk keeps the service from its successor", async () => {
-  for (const node of [n1, n2]) {
-    assertMatch(await hb(pairWith({ atStop: "busy" }), node, "ban data n1"), FAILS_WITH_REMEDY);
-  }
-});
-
-Deno.test("a shell in the disk refuses a move before anything stops", async () => {
-  for (const unit of [DISK.unit, null]) {
+  Deno.test(`a command fails and restores the service if its ${kind} disk is busy`, async () => {
     for (const command of ["standby n1", "ban data n1", "move data n2"]) {
-      const rig = pairWith({ unit, isMounted: false }, { unit, shellPid: 77 });
+      for (const node of [n1, n2]) {
+        const rig = pairWith({ unit, atStop: "busy" }, { unit });
+        assertMatch(await hb(rig, node, command), FAILS_WITH_REMEDY, command);
+        assertEquals(placesIn(rig), [n1], command);
+        assertMatch(await hb(rig, node, command), FAILS_WITH_REMEDY, command);
+        assertMatch(await hb(rig, n2, "status"), /Disk busy: .*fuser\s+-vm\s+\/srv/s);
+      }
+    }
+  });
+
+  Deno.test(`hb stop fails if its ${kind} disk stays busy`, async () => {
+    const rig = pairWith({ unit, atStop: "busy" }, { unit });
+    assertMatch(await hb(rig, n1, "stop data"), FAILS_WITH_REMEDY);
+  });
+
+  Deno.test(`a stranger on the ${kind} disk refuses a move before anything stops`, async () => {
+    for (const command of ["standby n1", "ban data n1", "move data n2"]) {
+      const rig = pairWith({ unit, isMounted: false }, { unit, strangers: "tar (PID 77)" });
       assertMatch(await hb(rig, n2, command), /^\[1\].*PID\s+77.*Nothing\s+was\s+changed/s);
       assertEquals(placesIn(rig), [n1]);
       assertMatch(await hb(rig, n2, `${command} --force`), /^\[0\]/);
       assertEquals(placesIn(rig), [n2]);
     }
+  });
+}
+
+Deno.test("only a stop after which the service can return may leave its disk busy", async () => {
+  const purposeOf = async (play: (rig: Rig) => unknown, threshold = 1): Promise<unknown> => {
+    const defaults = ['monitor = "1s"', `migration_threshold = ${threshold}`];
+    const rig = Rig.settled({ nodes: 2, groups: ["data: files ledger prefer n1"], defaults });
+    await play(rig);
+    rig.run(5000);
+    const stops = rig.steps.flatMap(({ name, effects }) => name === n1 ? effects : [])
+      .flatMap((one) => one.kind === "runAgent" ? one.operation : [])
+      .filter(({ action }) => action === "stop");
+    assert(stops.length > 0);
+    return stops.at(-1)?.purpose;
+  };
+  for (const command of ["move data n2", "standby n1", "ban data n1", "stop data"]) {
+    assertEquals(await purposeOf((rig) => hb(rig, n2, command)), "planned", command);
   }
+  const crash = (rig: Rig) => rig.host(n1).running.delete(asResourceId("ledger"));
+  assertEquals(await purposeOf((rig) => hb(rig, n2, "restart data")), "restart");
+  assertEquals(await purposeOf(crash, 3), "restart");
+  assertEquals(await purposeOf(crash), undefined);
+  assertEquals(await purposeOf((rig) => rig.sendInput(n1, { kind: "leave" })), undefined);
 });
 
 Deno.test("a busy disk does not undo a standby that is meant to stop the service", async () => {
   for (const first of ["standby n2", "maintenance on n2", "ban data n2"]) {
-    const rig = pairWith({ atStop: "busy" }, { shellPid: 77 });
+    const rig = pairWith({ atStop: "busy" });
     assertMatch(await hb(rig, n1, first), /^\[0\]/);
     assertMatch(await hb(rig, n1, "standby n1"), /^\[0\]/, first);
     assertEquals(placesIn(rig), []);

@@ -2,8 +2,12 @@
 import { assert, assertEquals } from "@std/assert";
 import { parseConfig } from "../../../src/config/mod.ts";
 import { devicePathOf } from "../../../src/daemon/checks/disks/devices.ts";
+import { parseMountTable } from "../../../src/daemon/checks/disks/mount_table.ts";
+import { findWriteFault } from "../../../src/daemon/checks/disks/read_only.ts";
 import { findMounts } from "../../../src/daemon/checks/disks/mounts.ts";
 import { DiskWatch } from "../../../src/daemon/checks/disks/watch.ts";
+import type { User } from "../../../src/daemon/checks/disks/users/format.ts";
+import { strangersAmong } from "../../../src/daemon/checks/disks/users/strangers.ts";
 import { splitFailedAndInconclusiveChecks } from "../../../src/engine/node/readiness/findings.ts";
 import type { RunUtility } from "../../../src/host/system/utility.ts";
 import { asNodeName, asResourceId } from "../../../src/model/mod.ts";
@@ -78,6 +82,7 @@ Deno.test("a tag names the link that udev creates", () => {
 Deno.test("a mount resource provides the disk only to a service that runs with it", async () => {
   const units: Readonly<Record<string, string>> = {
     "app.service": "Id=app.service\nRequires=srv.mount",
+    "db.service": "Id=db.service\nRequires=srv.mount",
     "srv.mount": "Id=srv.mount\nWhat=/dev/san\nWhere=/srv",
   };
   const run: RunUtility = (argv) => {
@@ -89,10 +94,56 @@ Deno.test("a mount resource provides the disk only to a service that runs with i
     const config = clusterConfig({ nodes: 2, more: [app, ...more] });
     const found = await findMounts(config.resources, config, run);
     assert(found.ok);
-    return found.value.flatMap(({ unit }) => unit ?? []).join();
+    return found.value.mounts.flatMap(({ unit }) => unit ?? []).join();
   };
   for (const fs of [ABSENT, '[[resource]]\nname = "fs"\nagent = "systemd:srv.mount"']) {
     assertEquals(await unmanagedWith(fs), "srv.mount");
     assertEquals(await unmanagedWith(fs, '[[group]]\nname = "all"\nmembers = ["fs", "app"]'), "");
   }
+  const db = '[[resource]]\nname = "db"\nagent = "systemd:db"';
+  assertEquals(await unmanagedWith(db), "srv.mount,srv.mount");
+  assertEquals(
+    await unmanagedWith(db, '[[group]]\nname = "all"\nmembers = ["db", "app"]'),
+    "srv.mount",
+  );
+});
+
+Deno.test("a file system has failed if the kernel refuses every write", async () => {
+  const fails = async (type: string, options: string): Promise<boolean> => {
+    const [mount] = parseMountTable(`7 1 8:16 / / rw shared:3 - ${type} /dev/sdb ${options}`);
+    return await findWriteFault(mount!) !== null;
+  };
+  assert(await fails("ext4", "ro,errors=remount-ro"));
+  assert(await fails("ext4", "rw,errors=remount-ro,emergency_ro"));
+  assert(!await fails("ext4", "rw,errors=remount-ro"));
+  assert(!await fails("xfs", "rw,noquota"));
+  assert(!await fails("iso9660", "ro"));
+});
+
+Deno.test("a user of a disk is a stranger unless it may belong to a resource", () => {
+  const user = (name: string, cgroup: string, more: Partial<User> = {}): User => (
+    { pid: 9, name, cgroup, resource: null, isFromHb: false, hasTerminal: false, ...more }
+  );
+  const session = "/user.slice/user-0.slice/session-4.scope";
+  const others = [
+    user("backup", "/system.slice/backup.service"),
+    user("login", session, { hasTerminal: true }),
+    user("cron", session),
+    user("container", "/machine.slice/libpod-1.scope/container"),
+    user("monitor", "/system.slice/hb.service", { isFromHb: true }),
+  ];
+  const strangers = (agent: string, ...own: User[]): string => {
+    const more = [`[[resource]]\nname = "app"\nagent = "${agent}"`];
+    const units = new Map([[asResourceId("app"), ["app.service", "nginx.service"]]]);
+    return strangersAmong([...others, ...own], clusterConfig({ nodes: 2, more }).resources, units)
+      .map(({ name }) => name).join(" ");
+  };
+  const all = "backup login cron container";
+  assertEquals(strangers("systemd:nginx"), all);
+  const underTmux = user("app", "/system.slice/app.service", { hasTerminal: true });
+  assertEquals(strangers("systemd:app", underTmux), all);
+  assertEquals(strangers("ocf:heartbeat:oracle", user("app", session, { resource: "app" })), all);
+  // The service may be the container, or run through su.
+  assertEquals(strangers("systemd:app"), "backup login");
+  assertEquals(strangers("ocf:heartbeat:oracle"), "backup login");
 });

@@ -62,6 +62,10 @@ const actionsOf = (...args: Parameters<typeof planOf>): string =>
 
 const OPT_OUT = "[fencing]\nenabled = false";
 
+const WATCHDOG = '[watchdog]\ndevice = "/dev/watchdog"';
+const MANAGED: Disk = { ...SHARED, unit: null, atStop: "unmounted" };
+const TARGET: Disk = { ...MANAGED, isMounted: false };
+
 const CASES: readonly (readonly [string, ClusterNodeState, Disk, boolean, string?])[] = [
   ["the peer has it mounted", standby(MOUNTED), UNMOUNTED, false],
   ["the peer has it mounted, despite the opt-out", standby(MOUNTED), UNMOUNTED, false, OPT_OUT],
@@ -72,9 +76,21 @@ const CASES: readonly (readonly [string, ClusterNodeState, Disk, boolean, string
   ["the drives differ", standby({ ...MOUNTED, wwn: "1" }), { ...UNMOUNTED, wwn: "2" }, true],
   [
     "the mount is a resource",
-    standby({ ...MOUNTED, unit: null }),
+    standby({ ...MOUNTED, unit: null, atStop: "unmounted" }),
     { ...UNMOUNTED, unit: null },
     true,
+  ],
+  ["its stop has left it busy", standby({ ...MANAGED, atStop: "busy" }), TARGET, false],
+  ["a probe has found it mounted", standby({ ...MANAGED, atStop: "held" }), TARGET, false],
+  ["the peer left it busy", gone("reported", { ...MANAGED, atStop: "busy" }), TARGET, false],
+  ["the busy peer is fenced", gone("fenced", { ...MANAGED, atStop: "busy" }), TARGET, true],
+  ["a watchdog has ended its resource", gone("leaseExpired", MANAGED), TARGET, true, WATCHDOG],
+  [
+    "the peer was lost in a stop that may leave it busy",
+    gone("leaseExpired", { ...MANAGED, isInDoubt: true }),
+    TARGET,
+    false,
+    WATCHDOG,
   ],
   ["clones have mounted their own", standby(MOUNTED), MOUNTED, true],
   ["it is mounted twice", standby(SHARED), MOUNTED, false],
@@ -178,6 +194,7 @@ Deno.test("the status names a shared disk, and ignores each node's own", () => {
   assertEquals(codesOf(MOUNTED, UNMOUNTED), "disk_unmanaged");
   assertEquals(codesOf({ ...MOUNTED, atStop: "unmounted" }, UNMOUNTED), "");
   assertEquals(codesOf(MOUNTED, SHARED), "disk_mounted_twice");
+  assertEquals(codesOf({ ...MANAGED, atStop: "busy" }, TARGET), "disk_busy");
   assertEquals(codesOf(MOUNTED, MOUNTED), "");
   assertEquals(codesOf(SHARED, { ...SHARED, uuid: "b" }), "");
   assertEquals(codesOf(MOUNTED, { ...UNMOUNTED, uuid: "b" }), "");

@@ -75,7 +75,9 @@ export function listOf(names: readonly string[]): string | undefined {
 export const describeHolders = ({ users, mounts }: Finding): string | undefined =>
   listOf([...users.map(describeUser), ...mounts]);
 
-export function describeUser({ pid, name, cgroup }: User): string {
-  const unit = cgroup.split("/").findLast((one) => /\.(service|scope)$/.test(one));
-  return `${name} (PID ${pid}${unit === undefined ? "" : `, ${unit}`})`;
-}
+/** The innermost systemd unit that contains the process. */
+export const unitOf = ({ cgroup }: User): string | undefined =>
+  cgroup.split("/").findLast((one) => /\.(service|scope)$/.test(one));
+
+export const describeUser = (user: User): string =>
+  `${user.name} (${[`PID ${user.pid}`, unitOf(user) ?? []].flat().join(", ")})`;

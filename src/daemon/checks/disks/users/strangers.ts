@@ -12,7 +12,7 @@ import {
   type ResourceId,
   serviceOfAgent,
 } from "../../../../model/mod.ts";
-import type { User } from "./format.ts";
+import { unitOf, type User } from "./format.ts";
 
 /**
  * @param services the resources that run on the disk's node and may keep data on it.
@@ -31,12 +31,10 @@ export function strangersAmong(
     users.some((user) => belongsTo(user, id))
   );
   const ids = [...units.keys(), ...services.map(({ id }) => id)];
-  const isInUnit = ({ cgroup }: User): boolean =>
-    /^\/system\.slice\/.*\.service(\/|$)/.test(cgroup);
   const isLogin = ({ cgroup, hasTerminal }: User): boolean =>
     hasTerminal && cgroup.startsWith("/user.slice/");
   return users.filter((user) =>
     !user.isFromHb && !ids.some((id) => belongsTo(user, id)) &&
-    (areAllFound || isInUnit(user) || isLogin(user))
+    (areAllFound || unitOf(user)?.endsWith(".service") || isLogin(user))
   );
 }
