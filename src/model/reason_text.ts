@@ -81,11 +81,8 @@ const FORMATTERS: {
         `run: ${command}`,
   diskBusy: ({ resource, path, holder, users }) =>
     `the disk of ${path} stayed in use on ${holder} after ${resource} stopped` +
-    (users === null
-      ? `. Find its users there with fuser -vm ${quoteShellArgument(path)}, findmnt, losetup, ` +
-        "swapon or exportfs, and remove them"
-      : `: ${users}. End or unmount those`) +
-    `, then run: hb cleanup ${resource}`,
+    `${users === null ? "" : `, by ${users}`}. Remove its users there (see fuser -vm ` +
+    `${quoteShellArgument(path)}, losetup, swapon and exportfs), then run: hb cleanup ${resource}`,
   diskMountedTwice: ({ path, nodes }) => `${nodes.join(" and ")} have both mounted ${path}`,
   failures: ({ resource, node, count, threshold, retryAt }) =>
     `${resource} reached its migration threshold on ${node} (fail count ${count}, ` +

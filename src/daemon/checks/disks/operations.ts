@@ -32,6 +32,8 @@ type Run = () => Promise<RawAgentRunResult>;
 
 /** The time between SIGTERM and SIGKILL. Without a DC, a watchdog may be running out. */
 const GRACE: Readonly<Record<"ordered" | "local", Millis>> = { ordered: 2000, local: 200 };
+/** With these, the administrator has chosen how Filesystem ends the users. */
+const SIGNAL_PARAMS: readonly string[] = ["term_signals", "kill_signals", "signal_delay"];
 const UNMOUNT_TIMEOUT: Millis = 100_000;
 
 const exited = (status: number, output: string = ""): RawAgentRunResult => ({
@@ -197,7 +199,8 @@ export class DiskOperations {
       { path, device: null };
     // Filesystem has its own ways with a single mount, such as a forced unmount of a dead share.
     if (target.device === null && operation.resource.agent.class !== "systemd") return await run();
-    const { outcome, left } = await this.#release(operation, target, run, disk);
+    const released = await this.#release(operation, target, run, disk);
+    const [outcome, { left }] = [released.outcome ?? exited(OCF.error), released];
     // A service whose own stop has failed may still be running.
     const mayRun = !isMountAgent(operation.resource) && verdictOf(operation, outcome) !== "done";
     if (left === null || mayRun) return outcome;
@@ -253,7 +256,13 @@ export class DiskOperations {
     const isStopped = (outcome: RawAgentRunResult): boolean =>
       verdictOf(operation, outcome) === "done";
     const { ledger, ask } = this.watch;
-    const released = await release({ target, grace, timeout, stop, isStopped }, ask, this.log);
+    const isAgentFirst = resource.agent.class === "systemd" ||
+      SIGNAL_PARAMS.some((name) => name in resource.params);
+    const released = await release(
+      { target, grace, timeout, isAgentFirst, stop, isStopped },
+      ask,
+      this.log,
+    );
     if (disk === undefined || target.device === null) return released;
     if (released.left === null) ledger.noteFree(disk);
     else ledger.noteBusy(disk, released.left);

@@ -3,8 +3,7 @@
  *
  * An unmount proves little: a container's private copy, a bind mount or a lazy unmount keeps the
  * file system and its cache, which would later overwrite the next node's writes. And any open file
- * makes it fail. So the agent stops first, which lets systemd stop the units that need the mount.
- * Then hb removes whatever is left, until it can open the device exclusively.
+ * makes it fail. So hb removes whatever is left, until it can open the device exclusively.
  */
 import type { RawAgentRunResult } from "../../../engine/executor/mod.ts";
 import { cString, libc } from "../../../host/system/libc.ts";
@@ -20,13 +19,18 @@ export interface Release {
   readonly grace: Millis | null;
   /** The agent's stop timeout. An unmount may have much to write. */
   readonly timeout: Millis;
+  /**
+   * systemd goes first, because it stops the units that need the mount in order. Filesystem would
+   * spend its whole timeout on a user that restarts, or that it cannot find.
+   */
+  readonly isAgentFirst: boolean;
   readonly stop: () => Promise<RawAgentRunResult>;
   readonly isStopped: (outcome: RawAgentRunResult) => boolean;
 }
 
 export interface Released {
-  /** The agent's last result. */
-  readonly outcome: RawAgentRunResult;
+  /** The agent's last result. Null if it has not run, because the target is in use. */
+  readonly outcome: RawAgentRunResult | null;
   /** Set if the target is still in use, or if that is unknown. */
   readonly left: Finding | null;
 }
@@ -44,18 +48,20 @@ export async function isFree(device: string): Promise<boolean> {
 }
 
 export async function release(
-  { target, grace, timeout, stop, isStopped }: Release,
+  { target, grace, timeout, isAgentFirst, stop, isStopped }: Release,
   ask: AskKernel,
   log: (text: string) => void,
 ): Promise<Released> {
-  const first = await stop();
-  if (isStopped(first) && (target.device === null || await isFree(target.device.path))) {
-    return { outcome: first, left: null };
-  }
+  const isDone = async (outcome: RawAgentRunResult): Promise<boolean> =>
+    isStopped(outcome) && (target.device === null || await isFree(target.device.path));
+  const first = isAgentFirst ? await stop() : null;
+  if (first !== null && await isDone(first)) return { outcome: first, left: null };
   const limit = Math.max(timeout, (grace ?? 0) + 2 * PATIENCE);
   const answers = await ask({ kind: "free", target, grace }, limit);
   for (const one of answers) if (one.kind === "log") log(`Freeing ${target.path}: ${one.text}`);
-  const finding = answers.find((one) => one.kind === "finding") ?? stillClaimed(target.path);
-  const outcome = isStopped(first) || finding.isClaimed ? first : await stop();
-  return { outcome, left: finding.isClaimed ? finding : null };
+  const finding = answers.find((one) => one.kind === "finding");
+  if (finding?.isClaimed) return { outcome: first, left: finding };
+  const outcome = first !== null && isStopped(first) ? first : await stop();
+  const isKnown = finding !== undefined || await isDone(outcome);
+  return { outcome, left: isKnown ? null : stillClaimed(target.path) };
 }

@@ -73,7 +73,7 @@ export function listOf(names: readonly string[]): string | undefined {
 }
 
 export const describeHolders = ({ users, mounts }: Finding): string | undefined =>
-  listOf([...users.map(describeUser), ...mounts]);
+  listOf([...users.map(describeUser), ...mounts.map((one) => `the mount ${one}`)]);
 
 /** The innermost systemd unit that contains the process. */
 export const unitOf = ({ cgroup }: User): string | undefined =>
