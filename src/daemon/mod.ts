@@ -47,8 +47,6 @@ export {
   type DaemonOptions,
 } from "./core/paths.ts";
 export { CRM_COMMANDS_FALLBACK_DIRECTORY } from "./agent/client_directory.ts";
-export { guardedResourcesOf } from "./agent/start_guard/guarded_resources.ts";
-export { unitOfResource } from "./agent/start_guard/permit.ts";
 export { listStartGuardFiles, removeStartGuardsScript } from "./agent/start_guard/paths.ts";
 export {
   checkSbdLazily,

@@ -4,10 +4,10 @@ import { MAX_NAME_LENGTH } from "./config/bounds.ts";
 import { type Infer, WHOLE_NUMBER_SCHEMA } from "./schema.ts";
 
 /** The oldest release beside which this one works (`old_peers.ts`). */
-export const LAST_RELEASE = "0.9.0";
-export type Release = typeof LAST_RELEASE | "0.10.0";
+export const LAST_RELEASE = "0.10.0";
+export type Release = typeof LAST_RELEASE | "0.11.0";
 
-/** Compares the numbers only, so that "0.9.0-rc1" does not precede 0.9.0. */
+/** Compares the numbers only, so that "0.10.0-rc1" does not precede 0.10.0. */
 export function precedesRelease(version: string, release: Release): boolean {
   const numbers = version.split(".").map((part) => parseInt(part));
   const differences = release.split(".").map((part, at) => (numbers[at] ?? 0) - Number(part));

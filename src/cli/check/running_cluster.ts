@@ -26,7 +26,7 @@ export const checkRunningCluster = (
   ...checkTwoNodePeer(parsed, file, status),
 ];
 
-export const releasesOf = ({ snapshot, version }: StatusDocument): readonly NodeRelease[] =>
+const releasesOf = ({ snapshot, version }: StatusDocument): readonly NodeRelease[] =>
   snapshot.nodes.map(({ name, hb }) => ({ name, hb: name === snapshot.node ? { version } : hb }));
 
 /** The daemon of `hb@NAME` names only its file when it runs `hb check`. */

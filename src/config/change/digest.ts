@@ -190,7 +190,7 @@ function canonical(value: unknown): string {
     .filter(([key, part]) => part !== undefined && !(NEWER_FIELDS.has(key) && isBlank(key, part)))
     // hb 0.3.0 has one digest for a health check with `fall = 2` and without it.
     .filter(([key, part]) => key !== "isPatient" || part !== true)
-    // 0.9.0 lacks this field, and only the DC reads it.
+    // The last release's digest omits this field, and only the DC reads it.
     .filter(([key, part]) => key !== "earlierMembers" || !Array.isArray(part))
     .toSorted(([one], [other]) => one < other ? -1 : 1)
     .map(([key, part]) => `${JSON.stringify(key)}:${canonical(part)}`);

@@ -80,8 +80,6 @@ export { LocalLinkStateTracker } from "./messaging/own_links.ts";
 export type { LocalControl } from "./resources/local_control.ts";
 export type { PgsqlDuty } from "./snapshot/duty.ts";
 export { isLockedOut, LOCK_FILE } from "./replicas/locked_out.ts";
-export { hasReplicas } from "./replicas/replicas.ts";
-export { isSwitchoverVerified } from "./requests/catch_up.ts";
 export * from "./saved_state.ts";
 export * from "./snapshot/snapshot.ts";
 export { buildUnitViews } from "./snapshot/unit_view.ts";

@@ -42,7 +42,7 @@ export interface FirewallVerdict extends Infer<typeof FIREWALL_VERDICT> {}
 const LISTED_FILES = v.array(v.object({
   path: LENGTH_LIMITED_TEXT_SCHEMA,
   digest: LENGTH_LIMITED_NAME_SCHEMA,
-  /** The file may belong to this host. 0.9.0 sets it for each that it has never seen equal. */
+  /** The file may belong to this host. */
   mayDiffer: v.optional(v.boolean()),
 }));
 
@@ -60,7 +60,7 @@ const FILE_DIGESTS = v.object({
   isBehind: v.optional(v.boolean()),
   /**
    * The server runs with these files, or has long run with older ones than a peer that does.
-   * Absent in any other case, and up to 0.9.0.
+   * Absent in any other case.
    */
   load: v.optional(v.picklist(["current", "outdated"])),
   /** The deployments whose files the node has. Absent if that is unknown, as with hb 0.5.0. */
@@ -107,7 +107,7 @@ export const OBSERVATIONS_SCHEMA = v.object({
   namedFiles: v.optional(v.array(FILE_DIGESTS)),
   /**
    * The generation of each peer that had joined when the file scan began. Absent if no failback
-   * compares files, and up to 0.9.0.
+   * compares files.
    */
   scannedAfter: v.optional(nameKeyedRecordSchema(GENERATION_SCHEMA, brandedNameSchema<NodeName>())),
   /** Describes each file or program that a key needs and the host lacks. Absent if empty. */

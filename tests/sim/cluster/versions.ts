@@ -19,9 +19,9 @@ import {
 import { unwrapRelayedDatagram } from "../../../src/engine/wire/relayed.ts";
 import { withUnknownFields } from "../../support/unknown_fields.ts";
 
-export const CURRENT_RELEASE: HbReleaseInfo = { version: "0.9.0", ...PROTOCOL_LEVELS };
+export const CURRENT_RELEASE: HbReleaseInfo = { version: "0.10.0", ...PROTOCOL_LEVELS };
 export const NEWER_RELEASE: HbReleaseInfo = {
-  version: "0.10.0",
+  version: "0.11.0",
   ...PROTOCOL_LEVELS,
   highest: PROTOCOL_LEVELS.highest + 1,
 };

@@ -23,7 +23,7 @@ const OLD = await buildRelease(TOO_OLD);
 const TIMERS = { deadtime: "6s", initdead: "12s" } as const;
 /** A node that boots and ignores its peer would take the virtual IP within this time. */
 const PAST_INITDEAD_MS = 18_000;
-const REMEDY = /Upgrade (it|them) to 0\.9\.0 first/;
+const REMEDY = /Upgrade (it|them) to 0\.10\.0 first/;
 
 async function assertRefused(running: Promise<LabCommandResult>): Promise<void> {
   const { code, output } = await running;

@@ -22,7 +22,7 @@ export const ALL_RELEASES = Object.keys(RELEASE_COMMITS) as readonly Release[];
 export const LAST: Release = ALL_RELEASES.at(-1)!;
 
 /** The newest release that cannot upgrade directly by a reload. */
-export const TOO_OLD: Release = "0.8.0";
+export const TOO_OLD: Release = "0.9.0";
 
 export const buildLastRelease = (): Promise<string> => buildRelease(LAST);
 

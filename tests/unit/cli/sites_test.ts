@@ -1,8 +1,7 @@
 /** Adding and removing the sites and addresses of a shared server. */
 import { assertEquals, assertMatch } from "@std/assert";
 import { asNodeName, type ClusterConfig, statelessClonesOf } from "../../../src/model/mod.ts";
-import { adviseOnSiteTies } from "../../../src/cli/check/site_ties.ts";
-import { parseConfigOrAbort, unwrapOrAbort } from "../../../src/cli/ssh/failure.ts";
+import { unwrapOrAbort } from "../../../src/cli/ssh/failure.ts";
 import { parseConfig, removeConfigObjects } from "../../../src/config/mod.ts";
 import { TWO_NODES } from "../../support/cluster_config.ts";
 import { Rig } from "../engine/node/rig.ts";
@@ -218,21 +217,4 @@ Deno.test("a site keeps its page check when the address that has it is removed",
   assertEquals(checksAfter('tcp = "[new]:80"'), [["http://192.168.1.102/up", "blog.test"]]);
   assertEquals(checksAfter('http = "http://[new]/"'), [["http://192.168.1.102/", undefined]]);
   assertEquals(checksAfter('tcp = "[new]:25"'), [[undefined, undefined]]);
-});
-
-Deno.test("hb check ends a generated tie to another site's application, and no other", () => {
-  const advise = (text: string) => adviseOnSiteTies(parseConfigOrAbort(text));
-  const served = fileWith([], SECOND + tie("nginx"));
-  const [line = "", ...others] = advise(served + tie("shop"));
-  assertEquals(others, []);
-  const names = line.split("run: hb constraint remove ")[1]!.split(" ");
-  assertEquals(without(served + tie("shop"), ...names).config, parseConfigOrAbort(served));
-  for (
-    const written of [
-      "",
-      tie("shop").replace("influence = false", ""),
-      tie("shop").replace("optional", "mandatory"),
-      tie("shop").replace("resource", 'name = "mine"\nresource'),
-    ]
-  ) assertEquals(advise(served + written), []);
 });

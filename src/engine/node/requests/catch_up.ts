@@ -33,7 +33,7 @@ export interface Switchover {
 const SAFE_AGENT =
   /^(Stateful|db2|drbd|mpathpersist|pgsqlms|sg_persist|SAPHana(Controller)?|SAPInstance)$/;
 
-export const isSwitchoverVerified = (unit: Unit): boolean =>
+const isSwitchoverVerified = (unit: Unit): boolean =>
   !hasReplicas(unit) || databaseOf(unit.members) !== null ||
   unit.members.some(({ agent }) => SAFE_AGENT.test(agent.type));
 

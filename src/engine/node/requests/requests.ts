@@ -11,7 +11,6 @@ import {
   explainOldPeers,
   type FenceAction,
   formatClearBanCommand,
-  hasCurrentFeatures,
   INFINITY,
   type Instant,
   type NodeName,
@@ -30,7 +29,7 @@ import type {
   ActiveConfigWithRuntimeState,
   ConfigFileChangeRequest,
 } from "../../reconfiguration/mod.ts";
-import { failbackGroupsOf, preferredOver } from "../../scheduler/mod.ts";
+import { failbackGroupsOf } from "../../scheduler/mod.ts";
 import {
   acknowledgeSplitBrains,
   addFenceRequestToSettings,
@@ -394,7 +393,7 @@ function badTarget(
     return `${to} is in maintenance; first run: hb maintenance off ${to}`;
   }
   if (node.standing !== "online") return `${to} is ${node.standing}`;
-  return whyBanned(unit, to, view) ?? failedTooOften(unit, to, view) ?? whyUndone(unit, to, view);
+  return whyBanned(unit, to, view) ?? failedTooOften(unit, to, view);
 }
 
 function whyBanned(
@@ -435,17 +434,6 @@ function failedTooOften(
 
 const count = (times: number): string => times === 1 ? "once" : `${times} times`;
 
-function whyUndone(unit: Unit, to: NodeName, view: AdminRequestContext): string | null {
-  const group = failbackGroupsOf(view.config).get(unit.name);
-  const preferred = group && preferredOver(to, group);
-  const { nodes, coordinator } = view.snapshot();
-  const dc = nodes.find(({ name }) => name === coordinator)?.hb;
-  const isOnline = nodes.some(({ name, standing }) => name === preferred && standing === "online");
-  return isOnline && dc && !hasCurrentFeatures(dc)
-    ? `auto_failback would move it back until ${coordinator} is upgraded; run: hb standby ${preferred}`
-    : null;
-}
-
 function nowhereElse(
   unit: Unit,
   activeNode: NodeName | null,
@@ -456,7 +444,7 @@ function nowhereElse(
   );
   if (others.length === 0) return "no other node is online";
   const problems = others.map(({ name }) =>
-    whyBanned(unit, name, view) ?? failedTooOften(unit, name, view) ?? whyUndone(unit, name, view)
+    whyBanned(unit, name, view) ?? failedTooOften(unit, name, view)
   );
   return problems.every((problem) => problem !== null) ? problems[0] ?? null : null;
 }

@@ -14,7 +14,6 @@ import { getOrInsertComputed } from "../../../base/mod.ts";
 import {
   type ClusterConfig,
   digestListsOverlap,
-  hasCurrentFeatures,
   type ResourceId,
   resourcesNeedingProof,
   safetyPolicyOf,
@@ -57,8 +56,7 @@ export function resourcesThatPeerAwaits(
   const { allowsSurvivor, distrustsUnheard, fences } = safetyPolicyOf(config);
   const waits = allowsSurvivor && distrustsUnheard && !fences && membership.names.every((name) => {
     const heartbeat = lastHeartbeatOfAlivePeer(membership.peer(name));
-    return heartbeat !== null && hasCurrentFeatures(heartbeat.release) &&
-      digestListsOverlap(heartbeat.configDigest, configDigest);
+    return heartbeat !== null && digestListsOverlap(heartbeat.configDigest, configDigest);
   });
   const awaited = waits ? resourcesNeedingProof(config) : new Set<ResourceId>();
   return awaited.size === 0 ? awaited : awaited.union(dependenciesOf(awaited, config));

@@ -237,14 +237,3 @@ Deno.test("a late failback is no incident of its own, and continues the failure 
   await hb(site.wait(MINUTE), n1, "move web");
   assert(!/declared dead|fails back/.test(told()), told());
 });
-
-Deno.test("a move that the DC of the last release would undo is refused", async () => {
-  const site = new Site();
-  const release = { version: "0.9.0", lowest: 1, highest: 3, featureSet: 3 };
-  for (const name of site.names) {
-    site.host(name).release = release;
-    site.kill(name);
-  }
-  site.boot().during(3000);
-  assertMatch(await hb(site, n1, "move web n2"), /^\[1\].*until n\d is upgraded/s);
-});

@@ -571,7 +571,7 @@ Deno.test("each host's own certificate does not delay the warning of unloaded fi
 });
 
 Deno.test("unloaded files do not warn unless a peer is known to have loaded the same ones", () => {
-  // 0.9.0 and a stopped server report nothing.
+  // A stopped server reports nothing.
   for (const [one, other] of [[false, false], [undefined, false], [true, undefined]]) {
     const cluster = new Cluster().observe(n1, loading(one)).observe(n2, loading(other));
     assertEquals(cluster.wait(200).warnings(), "");

@@ -9,13 +9,14 @@ import { hb } from "../../cli/simulated_cluster.ts";
 import { Rig } from "./rig.ts";
 
 const [n1, n2] = [asNodeName("n1"), asNodeName("n2")];
-const TOO_OLD = /n2 runs (hb 0\.8\.0|an old hb)\. Upgrade it to 0\.9\.0 first/;
+const TOO_OLD = /n2 runs (hb 0\.9\.0|an old hb)\. Upgrade it to 0\.10\.0 first/;
 
 /** n2 has this version and is active when n1 boots, so it still writes level 1. */
 function bootBeside(version: string | null): Rig {
   const resource = { app: ['agent = "ocf:heartbeat:Dummy"', 'compare = ["/srv"]'] };
   const rig = new Rig(clusterConfig({ nodes: 2, groups: ["web: vip app"], resource }));
-  rig.host(n2).release = { version, lowest: 1, highest: 3, featureSet: 3 };
+  const featureSet = version === "0.10.0" ? 4 : 3;
+  rig.host(n2).release = { version, lowest: 1, highest: 3, featureSet };
   rig.start(n2);
   rig.run(20_000);
   rig.start(n1);
@@ -26,7 +27,7 @@ function bootBeside(version: string | null): Rig {
 const holdersIn = (rig: Rig) => rig.names.filter((name) => rig.runsOn(name).includes("vip"));
 const REFUSED = ["set cluster.retry_failed false", "ban web n1", "restart app", "deploy app"];
 
-for (const version of ["0.9.0", "0.8.0", null]) {
+for (const version of ["0.10.0", "0.9.0", null]) {
   Deno.test(`a peer of version ${version} is a full member`, async () => {
     const rig = bootBeside(version);
     assertEquals(holdersIn(rig), [n2]);
@@ -37,7 +38,7 @@ for (const version of ["0.9.0", "0.8.0", null]) {
   });
 }
 
-for (const version of ["0.8.0", null]) {
+for (const version of ["0.9.0", null]) {
   Deno.test(`beside a peer of version ${version}, hb names the upgrade and refuses changes`, async () => {
     const rig = bootBeside(version);
     assertMatch(await hb(rig, n1, "status --nagios"), /^\[2\]/);
@@ -58,7 +59,7 @@ for (const version of ["0.8.0", null]) {
 }
 
 Deno.test("beside a peer of the last release, hb refuses nothing", async () => {
-  const rig = bootBeside("0.9.0");
+  const rig = bootBeside("0.10.0");
   for (const line of REFUSED.slice(0, 3)) assertMatch(await hb(rig, n1, line), /^\[0\]/, line);
   assertNotMatch(await hb(rig, n1, "status"), /Incompatible/);
 });

@@ -110,7 +110,7 @@ Deno.test("if a peer supports none of this node's protocol versions, the node lo
   const { peer } = fakePeer.view;
   assertEquals([peer.because, peer.hb], ["silent", { ...LATER, understood: false }]);
   const events = fakePeer.rig.reports(N1).filter((event) => event.kind === "notUnderstood");
-  const own = { version: "0.9.0", ...PROTOCOL_LEVELS };
+  const own = { version: "0.10.0", ...PROTOCOL_LEVELS };
   assertEquals(events, [{ kind: "notUnderstood", node: N2, release: LATER, own }]);
   assertEquals(fakePeer.rig.runsOn(N1), ["vip", "nginx"]);
   fakePeer.rig.run(DEADTIME);
@@ -123,7 +123,7 @@ Deno.test("if a peer supports none of this node's protocol versions, the node lo
 Deno.test("a node's status lists the hb version and the supported protocol versions of every node", () => {
   const rig = Rig.settled({ nodes: 3, ...WEB });
   const { nodes, level } = rig.daemons.get(N1)!.node.snapshot(rig.now);
-  const hb = { version: "0.9.0", ...PROTOCOL_LEVELS, understood: true };
+  const hb = { version: "0.10.0", ...PROTOCOL_LEVELS, understood: true };
   assertEquals([level, ...nodes.map((node) => node.hb)], [PROTOCOL_LEVELS.highest, hb, hb, hb]);
 });
 

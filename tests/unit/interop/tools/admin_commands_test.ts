@@ -71,7 +71,7 @@ Deno.test("hb_standby and hb_takeover run hb move for the selected resources", a
 
 Deno.test("heartbeat -s prints whether the daemon is running, and heartbeat -k fails and suggests systemctl stop hb", async () => {
   await check([
-    ["heartbeat -s", "heartbeat OK [hb 0.9.0] is running on n1 [n1]... | [0]"],
+    ["heartbeat -s", "heartbeat OK [hb 0.10.0] is running on n1 [n1]... | [0]"],
     ["heartbeat -k", "[1]"],
     ["haresources2cib", "hb convert /etc/ha.d"],
     ["haresources2cib --stdout -c /a/ha.cf /a/haresources", "hb convert /a/ha.cf /a/haresources"],

@@ -52,7 +52,7 @@ export function localNodeView(changes: Partial<NodeView> = {}): NodeView {
     late: false,
     hearsUs: null,
     sameConfig: true,
-    hb: { version: "0.9.0", lowest: 1, highest: 1, understood: true },
+    hb: { version: "0.10.0", lowest: 1, highest: 1, understood: true },
     sameTerms: true,
     votes: 1,
     witness: false,
@@ -81,7 +81,7 @@ export function peerView(changes: Partial<NodeView> = {}): NodeView {
     late: false,
     hearsUs: true,
     sameConfig: true,
-    hb: { version: "0.9.0", lowest: 1, highest: 1, understood: true },
+    hb: { version: "0.10.0", lowest: 1, highest: 1, understood: true },
     sameTerms: true,
     votes: 1,
     witness: false,
@@ -242,7 +242,7 @@ export function statusDocumentOf(
   return {
     madeAt: FIXTURE_TIME,
     madeBy: n1,
-    version: "0.9.0",
+    version: "0.10.0",
     snapshot: snapshotOf(changes),
     events: [
       { wall: FIXTURE_TIME - 61_000, event: { kind: "started", generation: 4 } },

@@ -69,7 +69,7 @@ Deno.test("the page shows the active node, and when and on which node it was gen
     "UTC",
   );
   assertStringIncludes(page, '<span class="good">Started n2</span>');
-  assertStringIncludes(page, "Updated <time>Sun Nov 22 08:52:13 2026 UTC</time> on n1, hb 0.9.0");
+  assertStringIncludes(page, "Updated <time>Sun Nov 22 08:52:13 2026 UTC</time> on n1, hb 0.10.0");
 });
 
 Deno.test("the page names the zone of its times", () => {

@@ -20,7 +20,7 @@ const hb = (version: string | null, lowest = 1, highest = 1, understood = true) 
 const documentWith = (peer: Partial<NodeView>, third: Partial<NodeView> = {}) =>
   statusDocumentOf({ nodes: [localNodeView(), peerView(peer), peerView({ name: n3, ...third })] });
 
-const MIXED = documentWith({ hb: hb("0.10.0", 1, 2) });
+const MIXED = documentWith({ hb: hb("0.11.0", 1, 2) });
 const APART = documentWith({
   standing: "offline",
   because: "silent",
@@ -28,7 +28,7 @@ const APART = documentWith({
   hb: hb("3.0.0", 3, 4, false),
 });
 const MIXED_WARNING =
-  "MIXED-VERSION: hb 0.9.0 on n1 and n3; hb 0.10.0 on n2. Upgrade all nodes to the same " +
+  "MIXED-VERSION: hb 0.10.0 on n1 and n3; hb 0.11.0 on n2. Upgrade all nodes to the same " +
   "version";
 
 Deno.test("the text status matches its golden file during a rolling upgrade", async () => {
@@ -46,18 +46,18 @@ Deno.test("if nodes run different hb versions, the status page, Nagios check, JS
   const app = createStatusHttpApp(() => MIXED);
   const json = await (await app.request("/api/v1/status")).json();
   assertEquals(json.warnings, expected);
-  assertEquals(json.snapshot.nodes[1].hb, hb("0.10.0", 1, 2));
+  assertEquals(json.snapshot.nodes[1].hb, hb("0.11.0", 1, 2));
   const metrics = await (await app.request("/metrics")).text();
   assertStringIncludes(metrics, "\nhb_mixed_version 1\n");
-  assertStringIncludes(metrics, '\nhb_node_version{node="n2",version="0.10.0"} 1\n');
+  assertStringIncludes(metrics, '\nhb_node_version{node="n2",version="0.11.0"} 1\n');
 });
 
 Deno.test("offline nodes and unknown versions cause no mixed-version warning", async () => {
   const calm = [
     statusDocumentOf(),
     documentWith({ hb: null }),
-    documentWith({ hb: hb("0.10.0"), standing: "offline", because: "left" }),
-    documentWith({ hb: hb("0.10.0"), standing: "offline", because: "silent" }),
+    documentWith({ hb: hb("0.11.0"), standing: "offline", because: "left" }),
+    documentWith({ hb: hb("0.11.0"), standing: "offline", because: "silent" }),
   ];
   for (const document of calm) {
     assertNotMatch(statusTextOf(document), /MIXED-VERSION/);
