@@ -62,3 +62,4 @@ export {
 } from "./on_demand.ts";
 export { confirmWithin } from "./process/prompt.ts";
 export { findUnloaded, readWorkers, type Workers } from "./process/workers.ts";
+export { leaveDirectory } from "./system/own_process.ts";

@@ -44,3 +44,6 @@ export function reexecOwnProcess(): string {
   libc().execve(cString(ownExecutablePath()), cStringArray(argv), cStringArray(env));
   return lastSystemError().text;
 }
+
+/** Frees the file system of the working directory. */
+export const leaveDirectory = (): void => Deno.chdir("/");
