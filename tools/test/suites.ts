@@ -233,7 +233,7 @@ export const SUITES: readonly Suite[] = [
   {
     name: "hosts",
     tier: "release",
-    files: ["system/hosts/setup_stateless", "system/hosts"],
+    files: ["system/hosts/setup_stateless", "system/blackbox/disk", "system/hosts"],
     ...HOSTS,
   },
   {

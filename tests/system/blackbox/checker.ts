@@ -3,9 +3,9 @@
  * `hb status` reports them correctly.
  */
 import type { ClusterStatusSnapshot } from "../../../src/engine/node/mod.ts";
-import type { MutualExclusion } from "./guarantees.ts";
+import type { CommandOutcome, MutualExclusion } from "./guarantees.ts";
 import { duplicatedResources, type ObservedPlacement } from "./kernel.ts";
-import { WORKLOAD_RESOURCES } from "./plan.ts";
+import { WORKLOAD_RESOURCES, type WorkloadResource } from "./plan.ts";
 
 /**
  * How long a resource may run on two nodes while one of them is still stopping it, in milliseconds.
@@ -51,9 +51,10 @@ export function statusMismatch(
   { node: reporter, units }: Pick<ClusterStatusSnapshot, "node" | "units">,
   placement: ObservedPlacement,
   nodes: readonly string[],
+  resources: readonly WorkloadResource[] = WORKLOAD_RESOURCES,
 ): string | null {
   for (const node of nodes) {
-    for (const id of WORKLOAD_RESOURCES) {
+    for (const id of resources) {
       const unit = units.find(({ resources }) => resources.some((each) => each.id === id));
       const state = unit?.resources.find((each) => each.id === id)?.on
         .find((each) => each.node === node)?.state;
@@ -66,4 +67,27 @@ export function statusMismatch(
     }
   }
   return null;
+}
+
+/** Describes the acknowledged writes that the database's file lacks, or returns null. */
+export function lostWrites(acknowledged: readonly string[], file: string): string | null {
+  const stored = new Set(file.split("\n"));
+  const lost = acknowledged.filter((write) => !stored.has(write));
+  if (lost.length === 0) return null;
+  return `Acknowledged writes lost: ${lost.length} of ${acknowledged.length}, first ${lost[0]}`;
+}
+
+/** The exit status of a round's command, and its effect on the service. */
+export interface CommandEffect {
+  readonly code: number | null;
+  readonly hasMoved: boolean;
+  readonly hasStopped: boolean;
+}
+
+/** Describes how a command has missed its required outcome, or returns null. */
+export function wrongOutcome(outcome: CommandOutcome, effect: CommandEffect): string | null {
+  const moves = effect.code === 0 && effect.hasMoved;
+  const refuses = effect.code === 1 && !effect.hasStopped;
+  const isMet = { moves, refuses, either: moves || refuses, any: true }[outcome];
+  return isMet ? null : `Wrong result: expected "${outcome}", but got ${JSON.stringify(effect)}`;
 }

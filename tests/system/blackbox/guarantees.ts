@@ -12,22 +12,51 @@ import type { ClusterShape, NemesisRound, NemesisStep } from "./plan.ts";
  */
 export type MutualExclusion = "strict" | "slowStop" | "none";
 
+/**
+ * The required result of the round's move, standby or ban:
+ * - `moves`: it exits with 0, and the service runs on another node.
+ * - `refuses`: it exits with 1, and nothing stops.
+ * - `either`: one of those two.
+ * - `any`: the round has no such command, or a fault may interrupt it.
+ */
+export type CommandOutcome = "moves" | "refuses" | "either" | "any";
+
 export interface RoundGuarantee {
   readonly exclusion: MutualExclusion;
   /** True if the service must run even before the faults are repaired. */
   readonly available: boolean;
+  readonly outcome: CommandOutcome;
+  /** True if no fault occurs, so that nothing may end an idle container. */
+  readonly isFaultless: boolean;
 }
 
 export function guaranteeForRound(shape: ClusterShape, round: NemesisRound): RoundGuarantee {
-  return { exclusion: exclusionOf(shape, round), available: isAvailable(shape, round) };
+  return {
+    exclusion: exclusionOf(shape, round),
+    available: isAvailable(shape, round),
+    outcome: outcomeOf(round),
+    isFaultless: !round.some(isFault) && !round.some(killsDatabase),
+  };
 }
 
 const isFault = ({ kind }: NemesisStep): boolean =>
   ["systemctl", "killDaemon", "partition", "hang", "reboot", "powerLoss"].includes(kind);
 const isPartition = ({ kind }: NemesisStep): boolean => kind === "partition";
 const isHang = ({ kind }: NemesisStep): boolean => kind === "hang";
+const killsDatabase = ({ kind }: NemesisStep): boolean => kind === "killDatabase";
+const isNamed = (...names: readonly string[]) => (step: NemesisStep): boolean =>
+  "name" in step && names.includes(step.name);
 const suspends = ({ kind }: NemesisStep): boolean =>
   kind === "suspend" || kind === "timedMaintenance";
+
+function outcomeOf(round: NemesisRound): CommandOutcome {
+  const command = round.find(isNamed("move", "standby", "ban"));
+  if (command?.kind !== "command" || round.some(isFault) || round.some(killsDatabase)) return "any";
+  if (command.isForced) return "moves";
+  if (round.some(isNamed("backup", "logReader", "login"))) return "refuses";
+  // The mirror job uses the disk only at times.
+  return round.some(isNamed("mirror")) ? "either" : "moves";
+}
 
 function exclusionOf({ nodes, fencing }: ClusterShape, round: NemesisRound): MutualExclusion {
   if (fencing) return "strict";
@@ -56,7 +85,8 @@ function pairCannotDecide(round: NemesisRound): boolean {
  * faults affect only one node, and that hb keeps managing the resources.
  */
 function isAvailable({ nodes }: ClusterShape, round: NemesisRound): boolean {
-  const faults = round.filter(isFault);
+  // Like a fault, a standby or a ban takes its node out of service.
+  const faults = [...round.filter(isFault), ...round.filter(isNamed("standby", "ban"))];
   if (round.some(suspends) || targetsOf(faults) > 1) return false;
   // Availability is not guaranteed if a two-node cluster has a partition and another fault. The
   // partition affects both nodes, so the other fault may hit the only node that still runs the

@@ -1,7 +1,8 @@
 /** Reads mounts, processes and addresses from /proc. It starts no process and never queries hb. */
 import type { BootedHost } from "../../support/lab/booted_host.ts";
+import { MOUNT_POINT, type SharedDisk } from "../../support/lab/shared_disk.ts";
 import { WORKLOAD_RESOURCES, type WorkloadResource } from "./plan.ts";
-import { MOUNT_POINT, PROCESS_NAME, VIRTUAL_IP } from "./workload.ts";
+import { PROCESS_NAME, VIRTUAL_IP } from "./workload.ts";
 
 /** The nodes on which each resource runs. */
 export type ObservedPlacement = Readonly<Record<WorkloadResource, readonly string[]>>;
@@ -38,14 +39,18 @@ function unlessExited(read: () => boolean): boolean {
 
 /**
  * Returns the hosts on which each resource runs. The hosts are read one after another, so the
- * result is not an atomic snapshot.
+ * result is not an atomic snapshot. A shared disk runs wherever its file system is open.
  */
-export function readPlacement(hosts: readonly BootedHost[]): ObservedPlacement {
+export function readPlacement(
+  hosts: readonly BootedHost[],
+  shared?: SharedDisk,
+): ObservedPlacement {
   const booted = hosts.map(({ name, init }) => ({ name, init })).filter(({ init }) => init !== 0);
   const nodesWith = (resource: WorkloadResource): readonly string[] =>
     booted.filter(({ init }) => unlessExited(() => RUNS[resource](`/proc/${init}`)))
       .map(({ name }) => name);
-  return { disk: nodesWith("disk"), database: nodesWith("database"), vip: nodesWith("vip") };
+  const disk = shared?.openOn() ?? nodesWith("disk");
+  return { disk, database: nodesWith("database"), vip: nodesWith("vip") };
 }
 
 /** The nodes that run every resource. */

@@ -8,17 +8,26 @@ import { labNow } from "../../../src/cli/demo/lab/mod.ts";
 import { exitWithError } from "../../../tools/command.ts";
 import { requireBinary, ROOT } from "../../../tools/checkout.ts";
 import { bootProblem } from "../../support/lab/booted_host.ts";
+import { INGREDIENTS } from "./disk_plan.ts";
 import { ROUNDS_PER_SEED } from "./plan.ts";
 import { runSeed, type SeedOptions } from "./run_seed.ts";
 
-const USAGE =
-  "Usage: deno task sim blackbox [--seed N] [--for SECONDS] [--executable PATH] [--round N] [--verbose]";
+const USAGE = `Usage: deno task sim blackbox [--seed N] [--for SECONDS] [--executable PATH]
+  [--round N] [--verbose] [--disk [--without NAME,...]]`;
 
 async function readOptions(): Promise<SeedOptions & { readonly seconds: number }> {
-  const text = { type: "string" } as const;
+  const [text, flag] = [{ type: "string" }, { type: "boolean" }] as const;
   const { values } = parseArgs({
     args: Deno.args,
-    options: { seed: text, for: text, executable: text, round: text, verbose: { type: "boolean" } },
+    options: {
+      seed: text,
+      for: text,
+      executable: text,
+      round: text,
+      verbose: flag,
+      disk: flag,
+      without: text,
+    },
   });
   const integer = (name: "seed" | "for" | "round", max: number): number | undefined => {
     if (values[name] === undefined) return undefined;
@@ -28,9 +37,14 @@ async function readOptions(): Promise<SeedOptions & { readonly seconds: number }
   };
   const seed = integer("seed", 2 ** 32 - 1) ?? 1 + Math.floor(Math.random() * 1e9);
   const [round, seconds = 0] = [integer("round", ROUNDS_PER_SEED), integer("for", 1e6)];
+  const { verbose, disk } = values;
+  const without = values.without?.split(",");
+  if (without?.some((name) => !disk || !INGREDIENTS.includes(name))) {
+    throw new Error(`--without needs --disk, and accepts ${INGREDIENTS.join(", ")}`);
+  }
   if (values.executable === undefined) await requireBinary();
   const executable = await Deno.realPath(values.executable ?? `${ROOT}/dist/hb`);
-  return { seed, round, seconds, executable, verbose: values.verbose };
+  return { seed, round, seconds, executable, verbose, disk, without };
 }
 
 const problem = await bootProblem();

@@ -5,7 +5,8 @@
 import { type LabCommandResult, labNow, sleepMillis } from "../../../src/cli/demo/lab/mod.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
 import type { ConfigChanges } from "./config_changes.ts";
-import type { NemesisAction, WorkloadResource } from "./plan.ts";
+import type { DiskLoad } from "./disk_load.ts";
+import type { CommandAction, NemesisAction, WorkloadResource } from "./plan.ts";
 import { CONFIG_PATH } from "./workload.ts";
 
 const TYPO = "[[resuorce]]";
@@ -21,7 +22,19 @@ const PATIENCE = 10_000;
 const signal = (name: string, unit: string): string =>
   `systemctl kill --kill-who=main --signal=${name} ${unit}`;
 
+/** For each command about `node`: its arguments, and those of the command that undoes it. */
+const commandLines = (node: string): Record<CommandAction["name"], readonly [string, string?]> => ({
+  move: ["move service"],
+  standby: [`standby ${node}`, `online ${node}`],
+  ban: [`ban service ${node}`, "clear service"],
+  restart: ["restart service"],
+  maintenance: [`maintenance on ${node}`, `maintenance off ${node}`],
+});
+
 export class Nemesis {
+  /** The exit status of the latest `CommandAction`, or null while it runs. */
+  commandCode: number | null = null;
+  #undo: string | undefined;
   readonly #deaf = new Set<BootedHost>();
   readonly #mute = new Set<BootedHost>();
   readonly #hung = new Set<BootedHost>();
@@ -32,6 +45,7 @@ export class Nemesis {
     private readonly hosts: readonly BootedHost[],
     private readonly configuration: (megabytes: number) => string,
     private readonly changes: ConfigChanges,
+    private readonly load: DiskLoad | null,
     private readonly record: (line: string) => void,
   ) {}
 
@@ -69,6 +83,11 @@ export class Nemesis {
         return await this.#hb(host, "move disk");
       case "apply":
         return await this.#apply(host, action.megabytes, action.typo);
+      case "command":
+        return this.#beginCommand(action, host);
+      case "user":
+      case "job":
+        return await this.load?.perform(action, host);
       default:
         return await this.changes.perform(action, host);
     }
@@ -77,7 +96,7 @@ export class Nemesis {
   /** Makes one attempt to repair every fault. Returns a remaining problem, or null. */
   async repair(): Promise<string | null> {
     const left = await Promise.all(this.hosts.map((host) => this.#repairHost(host)));
-    return left.find((problem) => problem !== null) ?? null;
+    return left.find((problem) => problem !== null) ?? await this.#undoCommand();
   }
 
   /**
@@ -85,6 +104,25 @@ export class Nemesis {
    */
   async finished(): Promise<void> {
     await Promise.all([...this.#commands, this.changes.finished()]);
+  }
+
+  #beginCommand({ name, isForced, isRemote }: CommandAction, target: BootedHost): void {
+    const [line, undo] = commandLines(target.name)[name];
+    const host = this.hosts.find((each) => (each !== target) === isRemote) as BootedHost;
+    this.#undo = undo;
+    this.commandCode = null;
+    const script = `hb ${line}${isForced ? " --force" : ""} --timeout 40s`;
+    this.#track(this.#run(host, script).then(({ code }) => this.commandCode = code));
+  }
+
+  /** It runs on every host, because a fault may have left only one that knows of the command. */
+  async #undoCommand(): Promise<string | null> {
+    for (const host of this.#undo === undefined ? [] : this.hosts) {
+      const { code } = await this.#run(host, `hb ${this.#undo} --no-wait`);
+      if (code !== 0) return `hb ${this.#undo} fails on ${host.name}`;
+    }
+    this.#undo = undefined;
+    return null;
   }
 
   async #repairHost(host: BootedHost): Promise<string | null> {
@@ -147,11 +185,15 @@ export class Nemesis {
    */
   async #type(host: BootedHost, script: string, typo: boolean = false): Promise<void> {
     if (typo) this.#mistyped.add(host);
-    const command: Promise<unknown> = this.#run(host, typo ? ADD_TYPO + script : script)
-      .finally(() => this.#commands.delete(command));
-    this.#commands.add(command);
+    const command = this.#track(this.#run(host, typo ? ADD_TYPO + script : script));
     const deadline = labNow() + PATIENCE;
     while (this.#commands.has(command) && labNow() < deadline) await sleepMillis(10);
+  }
+
+  #track(running: Promise<unknown>): Promise<unknown> {
+    const command: Promise<unknown> = running.finally(() => this.#commands.delete(command));
+    this.#commands.add(command);
+    return command;
   }
 
   async #run(host: BootedHost, script: string): Promise<LabCommandResult> {

@@ -1,8 +1,21 @@
 /** Generates a random cluster layout and rounds of actions from a seed. */
 import { Random } from "../../../src/base/mod.ts";
+import type { DiskUser } from "../../support/lab/shared_disk.ts";
 
 export const WORKLOAD_RESOURCES = ["disk", "database", "vip"] as const;
 export type WorkloadResource = typeof WORKLOAD_RESOURCES[number];
+
+/**
+ * The ways to mount a shared disk: its mount unit is a resource, or the database's unit only
+ * requires that unit, or ocf:heartbeat:Filesystem mounts it.
+ */
+export const SHARED_MOUNTS = ["unit", "required", "Filesystem"] as const;
+
+/** A job keeps starting a unit on all hosts: `starter` the database, and `mirror` a backup. */
+export const JOBS = ["starter", "mirror"] as const;
+export type Job = typeof JOBS[number];
+
+export const COMMANDS = ["move", "standby", "ban", "restart", "maintenance"] as const;
 
 export interface ClusterShape {
   readonly nodes: number;
@@ -14,7 +27,13 @@ export interface ClusterShape {
   readonly grouped: boolean;
   /** How long the disk agent's monitor action takes. A probe takes equally long. */
   readonly monitorSeconds: number;
+  /** With `tmpfs`, the disk is not shared, and holds no data. */
+  readonly mount: "tmpfs" | typeof SHARED_MOUNTS[number];
 }
+
+/** The resources that cluster.toml names. */
+export const resourcesOf = ({ mount }: ClusterShape): readonly WorkloadResource[] =>
+  WORKLOAD_RESOURCES.filter((resource) => resource !== "disk" || mount !== "required");
 
 type Verb = "start" | "stop" | "restart" | "reload";
 
@@ -24,8 +43,23 @@ export type ConfigChangeAction =
   | { readonly kind: "copyFile"; readonly verb: "reload" | "restart" }
   | { readonly kind: "reinstall"; readonly stale: boolean };
 
+export type LoadAction =
+  | { readonly kind: "user"; readonly name: DiskUser }
+  | { readonly kind: "job"; readonly name: Job };
+
+/** An hb command about the target node. The next step does not wait for its end. */
+export interface CommandAction {
+  readonly kind: "command";
+  readonly name: typeof COMMANDS[number];
+  readonly isForced: boolean;
+  /** If true, the command runs on another node than its target. */
+  readonly isRemote: boolean;
+}
+
 export type NemesisAction =
   | ConfigChangeAction
+  | LoadAction
+  | CommandAction
   /**
    * Runs `systemctl VERB hb` for each verb, without a pause. If `typo` is set, it first adds an
    * error to cluster.toml.
@@ -82,6 +116,7 @@ export function generatePlan(seed: number): BlackboxPlan {
     fencing: random.chance(0.4),
     grouped: random.chance(0.5),
     monitorSeconds: random.pick([0, 0.2, 1]),
+    mount: "tmpfs",
   };
   const rounds = Array.from({ length: ROUNDS_PER_SEED - 1 }, () => drawRound(random.fork(), shape));
   // The round of configuration changes comes last, because `hb apply` in another round would

@@ -5,9 +5,10 @@
 import { labNow, sleepMillis, until } from "../../../src/cli/demo/lab/mod.ts";
 import type { ClusterStatusSnapshot } from "../../../src/engine/node/mod.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
-import { SafetyChecker, statusMismatch } from "./checker.ts";
+import { SafetyChecker, statusMismatch, wrongOutcome } from "./checker.ts";
 import type { ConfigChanges } from "./config_changes.ts";
-import { guaranteeForRound, type MutualExclusion } from "./guarantees.ts";
+import type { DiskLoad } from "./disk_load.ts";
+import { guaranteeForRound, type MutualExclusion, type RoundGuarantee } from "./guarantees.ts";
 import {
   duplicatedResources,
   formatPlacement,
@@ -16,7 +17,7 @@ import {
   servingNodes,
 } from "./kernel.ts";
 import type { Nemesis } from "./nemesis.ts";
-import type { ClusterShape, NemesisRound } from "./plan.ts";
+import { type ClusterShape, type NemesisRound, resourcesOf } from "./plan.ts";
 import { DEADTIME } from "./workload.ts";
 
 const SAMPLE_INTERVAL = 50;
@@ -37,12 +38,15 @@ export class RoundRunner implements Disposable {
   #placement: ObservedPlacement = { disk: [], database: [], vip: [] };
   #exclusion: MutualExclusion = "strict";
   #violation: string | null = null;
+  /** True if the service has been down or has moved in this round. */
+  #hasStopped = false;
 
   constructor(
     private readonly hosts: readonly BootedHost[],
     private readonly shape: ClusterShape,
     private readonly nemesis: Nemesis,
     private readonly changes: ConfigChanges,
+    private readonly load: DiskLoad | null,
     private readonly record: (line: string) => void,
   ) {}
 
@@ -52,8 +56,10 @@ export class RoundRunner implements Disposable {
 
   async play(round: NemesisRound): Promise<void> {
     await this.#eventually("the cluster is healthy", () => this.#unhealthy(null));
-    const { exclusion, available } = guaranteeForRound(this.shape, round);
-    this.record(`guarantee: exclusion=${exclusion} available=${available}`);
+    const guarantee = guaranteeForRound(this.shape, round);
+    const { exclusion, available, outcome } = guarantee;
+    this.record(`guarantee: exclusion=${exclusion} available=${available} outcome=${outcome}`);
+    this.#hasStopped = false;
     this.#exclusion = exclusion;
     const isActive = ({ name }: BootedHost): number => Number(this.#placement.disk.includes(name));
     const targets = this.hosts.toSorted((one, other) => isActive(other) - isActive(one));
@@ -75,13 +81,29 @@ export class RoundRunner implements Disposable {
     await this.#eventually("the faults are repaired", () => this.nemesis.repair());
     await this.#eventually("the cluster recovers", () => this.#unhealthy(round));
     await this.#eventually("the files converge", () => this.changes.divergence());
+    if (this.load !== null) await this.#checkLoad(this.load, guarantee, targets[0] as BootedHost);
     this.#exclusion = "strict";
   }
 
+  /** Checks the data and the command's outcome, and ends the load. `origin` was the active host. */
+  async #checkLoad(load: DiskLoad, guarantee: RoundGuarantee, origin: BootedHost): Promise<void> {
+    const serving = servingNodes(this.#placement);
+    const active = this.hosts.find(({ name }) => serving.includes(name)) ?? origin;
+    this.#violation ??= await load.dataLoss(active) ?? wrongOutcome(guarantee.outcome, {
+      code: this.nemesis.commandCode,
+      hasMoved: active !== origin,
+      hasStopped: this.#hasStopped,
+    });
+    if (guarantee.isFaultless) this.#violation ??= await load.endedContainer();
+    this.#assertSafe();
+    await load.end();
+  }
+
   #sample(): void {
-    const placement = readPlacement(this.hosts);
+    const placement = readPlacement(this.hosts, this.load?.disk);
     const text = formatPlacement(placement);
     if (text !== formatPlacement(this.#placement)) this.record(`kernel: ${text}`);
+    this.#hasStopped ||= `${servingNodes(placement)}` !== `${servingNodes(this.#placement)}`;
     this.#placement = placement;
     this.#violation ??= this.#checker.check(placement, this.#exclusion, labNow());
   }
@@ -116,10 +138,14 @@ export class RoundRunner implements Disposable {
       const status = await statusOf(host);
       obstacle = status === null
         ? `the service runs on ${host.name}, but hb status fails there`
-        : statusMismatch(status, this.#placement, [host.name, ...onlineNodes(status)]);
+        : this.#mismatch(status, [host.name, ...onlineNodes(status)]);
       if (obstacle === null) break;
     }
-    return obstacle;
+    return obstacle ?? this.load?.outage() ?? null;
+  }
+
+  #mismatch(status: ClusterStatusSnapshot, nodes: readonly string[]): Obstacle {
+    return statusMismatch(status, this.#placement, nodes, resourcesOf(this.shape));
   }
 
   /**
@@ -147,10 +173,10 @@ export class RoundRunner implements Disposable {
       }
       const online = onlineNodes(status);
       if (online.length < names.length) return `${host.name} reports only [${online}] as online`;
-      const mismatch = statusMismatch(status, placement, names);
+      const mismatch = this.#mismatch(status, names);
       if (mismatch !== null) return mismatch;
     }
-    return null;
+    return this.load?.outage() ?? null;
   }
 }
 
