@@ -4,7 +4,13 @@
  */
 import { assertEquals, assertMatch } from "@std/assert";
 import type { ClusterStatusSnapshot } from "../../../src/engine/node/mod.ts";
-import { SafetyChecker, SLOW_STOP_TOLERANCE_MS, statusMismatch } from "./checker.ts";
+import {
+  lostWrites,
+  SafetyChecker,
+  SLOW_STOP_TOLERANCE_MS,
+  statusMismatch,
+  wrongOutcome,
+} from "./checker.ts";
 import type { MutualExclusion } from "./guarantees.ts";
 import type { ObservedPlacement } from "./kernel.ts";
 import { WORKLOAD_RESOURCES } from "./plan.ts";
@@ -44,4 +50,19 @@ Deno.test("statusMismatch detects a status that omits a running instance or repo
   assertEquals(compare({}), "equal");
   assertMatch(compare({ disk: BOTH }), /disk on n2 as stopped/);
   assertMatch(compare({ vip: [] }), /vip on n1 as started/);
+});
+
+Deno.test("lostWrites reports a missing or torn write, but not an unacknowledged one", () => {
+  assertEquals(lostWrites(["a-1", "a-3"], "\na-1\n\na-2\n\na-3\n"), null);
+  assertMatch(`${lostWrites(["a-1", "a-2", "a-30"], "\na-1\n\na-3")}`, /2 of 3, first a-2/);
+});
+
+Deno.test("wrongOutcome rejects a refusal that has stopped the service, and a success that has moved nothing", () => {
+  const accepted = (code: number, hasMoved: boolean, hasStopped: boolean): string =>
+    (["moves", "refuses", "either"] as const)
+      .filter((outcome) => wrongOutcome(outcome, { code, hasMoved, hasStopped }) === null).join();
+  assertEquals(accepted(0, true, true), "moves,either");
+  assertEquals(accepted(1, false, false), "refuses,either");
+  assertEquals(accepted(1, false, true), "");
+  assertEquals(accepted(0, false, false), "");
 });

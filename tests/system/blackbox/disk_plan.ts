@@ -16,7 +16,7 @@ import {
 } from "./plan.ts";
 
 /** The seed of disk_test.ts. plan_test.ts checks that it generates the important rounds. */
-export const FIXED_DISK_SEED = 1;
+export const FIXED_DISK_SEED = 2387197;
 
 const FAULTS: readonly NemesisAction[] = [
   { kind: "powerLoss" },

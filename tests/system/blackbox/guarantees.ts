@@ -25,8 +25,10 @@ export interface RoundGuarantee {
   readonly exclusion: MutualExclusion;
   /** True if the service must run even before the faults are repaired. */
   readonly available: boolean;
+  /** True if clients must also reach it. A disconnected node can win the race to fence. */
+  readonly reachable: boolean;
   readonly outcome: CommandOutcome;
-  /** True if no fault occurs, so that nothing may end an idle container. */
+  /** True if no fault occurs, so that hb may neither fence a host nor end an idle container. */
   readonly isFaultless: boolean;
 }
 
@@ -34,8 +36,9 @@ export function guaranteeForRound(shape: ClusterShape, round: NemesisRound): Rou
   return {
     exclusion: exclusionOf(shape, round),
     available: isAvailable(shape, round),
+    reachable: isAvailable(shape, round) && !round.some(isPartition),
     outcome: outcomeOf(round),
-    isFaultless: !round.some(isFault) && !round.some(killsDatabase),
+    isFaultless: round.every(isHarmless),
   };
 }
 
@@ -43,7 +46,7 @@ const isFault = ({ kind }: NemesisStep): boolean =>
   ["systemctl", "killDaemon", "partition", "hang", "reboot", "powerLoss"].includes(kind);
 const isPartition = ({ kind }: NemesisStep): boolean => kind === "partition";
 const isHang = ({ kind }: NemesisStep): boolean => kind === "hang";
-const killsDatabase = ({ kind }: NemesisStep): boolean => kind === "killDatabase";
+const isHarmless = ({ kind }: NemesisStep): boolean => ["user", "job", "command"].includes(kind);
 const isNamed = (...names: readonly string[]) => (step: NemesisStep): boolean =>
   "name" in step && names.includes(step.name);
 const suspends = ({ kind }: NemesisStep): boolean =>
@@ -51,7 +54,7 @@ const suspends = ({ kind }: NemesisStep): boolean =>
 
 function outcomeOf(round: NemesisRound): CommandOutcome {
   const command = round.find(isNamed("move", "standby", "ban"));
-  if (command?.kind !== "command" || round.some(isFault) || round.some(killsDatabase)) return "any";
+  if (command?.kind !== "command" || !round.every(isHarmless)) return "any";
   if (command.isForced) return "moves";
   if (round.some(isNamed("backup", "logReader", "login"))) return "refuses";
   // The mirror job uses the disk only at times.

@@ -2,7 +2,9 @@
  * Tests that the fixed random seed still generates the important fault scenarios. A change to the
  * generator could otherwise drop them unnoticed.
  */
-import { assertEquals, assertMatch } from "@std/assert";
+import { assert, assertEquals, assertMatch } from "@std/assert";
+import { FIXED_DISK_SEED, generateDiskPlan, ingredientOf } from "./disk_plan.ts";
+import { guaranteeForRound } from "./guarantees.ts";
 import { FIXED_SEED, generatePlan, type NemesisStep } from "./plan.ts";
 
 function nameOf(step: NemesisStep): string {
@@ -24,4 +26,19 @@ Deno.test("the fault plan for the fixed seed includes concurrent configuration c
   const kinds: readonly string[] = generatePlan(FIXED_SEED).rounds.flat().map(({ kind }) => kind);
   const wanted = ["concurrentSet", "writeFailure", "copyFile", "reinstall"];
   assertEquals(wanted.filter((kind) => !kinds.includes(kind)), []);
+});
+
+Deno.test("the disk plan for the fixed seed has every user and job, a refusal, and a power loss during a forced command", () => {
+  const { shape, rounds } = generateDiskPlan(FIXED_DISK_SEED);
+  const namesIn = (outcome: string): readonly string[] =>
+    rounds.filter((round) => guaranteeForRound(shape, round).outcome === outcome).flat()
+      .map(ingredientOf);
+  const wanted = ["container", "bindMount", "backup", "logReader", "login", "starter", "mirror"];
+  assertEquals(shape.mount, "unit");
+  assertEquals(wanted.filter((name) => !namesIn("moves").includes(name)), []);
+  assert(namesIn("refuses").length > 0);
+  assert(rounds.some((round) =>
+    round.some((step) => step.kind === "command" && step.isForced) &&
+    round.at(-1)?.kind === "powerLoss"
+  ));
 });

@@ -60,6 +60,7 @@ export class RoundRunner implements Disposable {
     const { exclusion, available, outcome } = guarantee;
     this.record(`guarantee: exclusion=${exclusion} available=${available} outcome=${outcome}`);
     this.#hasStopped = false;
+    const boots = this.#boots();
     this.#exclusion = exclusion;
     const isActive = ({ name }: BootedHost): number => Number(this.#placement.disk.includes(name));
     const targets = this.hosts.toSorted((one, other) => isActive(other) - isActive(one));
@@ -71,6 +72,10 @@ export class RoundRunner implements Disposable {
     if (available) {
       await this.#eventually("the service runs despite the fault", () => this.#outage());
     }
+    const { load } = this;
+    if (load !== null && guarantee.reachable) {
+      await this.#eventually("the client is served despite the fault", () => load.outage());
+    }
     // Before repairing the faults, wait until no resource runs on two nodes. The safety checker
     // tolerates a brief overlap, which may be just a slow stop. An early repair could end a real
     // split brain before the checker detects it.
@@ -81,7 +86,10 @@ export class RoundRunner implements Disposable {
     await this.#eventually("the faults are repaired", () => this.nemesis.repair());
     await this.#eventually("the cluster recovers", () => this.#unhealthy(round));
     await this.#eventually("the files converge", () => this.changes.divergence());
-    if (this.load !== null) await this.#checkLoad(this.load, guarantee, targets[0] as BootedHost);
+    if (guarantee.isFaultless && this.#boots() !== boots) {
+      throw new Error("Needless fencing: a host has rebooted in a round without a fault");
+    }
+    if (load !== null) await this.#checkLoad(load, guarantee, targets[0] as BootedHost);
     this.#exclusion = "strict";
   }
 
@@ -97,6 +105,11 @@ export class RoundRunner implements Disposable {
     if (guarantee.isFaultless) this.#violation ??= await load.endedContainer();
     this.#assertSafe();
     await load.end();
+  }
+
+  /** A text that changes whenever a host reboots. */
+  #boots(): string {
+    return this.hosts.map(({ init }) => init).join();
   }
 
   #sample(): void {
@@ -117,7 +130,7 @@ export class RoundRunner implements Disposable {
     this.#assertSafe();
   }
 
-  async #eventually(what: string, check: () => Promise<Obstacle>): Promise<void> {
+  async #eventually(what: string, check: () => Promise<Obstacle> | Obstacle): Promise<void> {
     let obstacle: Obstacle = null;
     const isMet = async (): Promise<boolean> => {
       obstacle = await check();
@@ -141,7 +154,7 @@ export class RoundRunner implements Disposable {
         : this.#mismatch(status, [host.name, ...onlineNodes(status)]);
       if (obstacle === null) break;
     }
-    return obstacle ?? this.load?.outage() ?? null;
+    return obstacle;
   }
 
   #mismatch(status: ClusterStatusSnapshot, nodes: readonly string[]): Obstacle {
