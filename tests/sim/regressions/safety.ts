@@ -186,4 +186,14 @@ export const RULE_BUGS: readonly RuleBug[] = [
     ["if (active.length > 0)", "if (false)"],
     ["node/unfencing", "cannot stop its resources, it does not regain"],
   ),
+  planted(
+    "Free disks",
+    "a mount resource's busy disk bans no node",
+    "scheduler/planner/rules/disks",
+    [
+      'one.atStop !== "unmounted" || ',
+      "",
+    ],
+    ["scheduler/disks", "its stop has left it busy"],
+  ),
 ];

@@ -18,13 +18,15 @@ import {
   isWitness,
   type Millis,
   type NodeName,
+  type ResourceId,
   sharingOf,
   unitsOf,
   type UnmanagedMount,
 } from "../../../model/mod.ts";
-import { devicePathOf } from "./devices.ts";
+import { devicePathOf, readKernelMounts } from "./devices.ts";
 import { DiskLedger } from "./ledger.ts";
 import { findMounts, isNeeded, mayMount, type Survey } from "./mounts.ts";
+import { findWriteFault } from "./read_only.ts";
 import { isMounted, scanDisks } from "./scan.ts";
 import { type AskKernel, askKernelWith } from "./users/client.ts";
 import { describeUser, listOf } from "./users/format.ts";
@@ -84,6 +86,21 @@ export class DiskWatch {
         return unit === null ? [] : { resource, unit, sharing: sharingOf(disk, this.peers()) };
       }),
     );
+  }
+
+  /** Why a disk of the resource takes no writes. It omits a disk that no stop would unmount. */
+  async findFault(id: ResourceId): Promise<string | null> {
+    const { ledger, run } = this;
+    const disks = ledger.disksOf(id)
+      .filter((disk) => disk.mount.unit === null || ledger.targetOf(disk.mount) !== null);
+    const kernel = disks.length === 0 ? null : await readKernelMounts(run);
+    for (const { mount, device } of disks) {
+      const places = kernel?.ok ? kernel.value.get(device?.number ?? -1) : undefined;
+      const place = places?.find(({ path }) => path === mount.path);
+      const fault = place === undefined ? null : await findWriteFault(place);
+      if (fault !== null) return fault;
+    }
+    return null;
   }
 
   /** Keeps the scans from opening a device while an agent may mount or deactivate it. */
