@@ -12,8 +12,16 @@ import type * as login from "./databases/pgsql/pgsql_login.ts";
 import type * as trial from "./link/trial.ts";
 import type * as units from "./checks/strays/units.ts";
 
-export const runAgentOperationLazily: typeof agents.runAgentOperation = async (...args) =>
-  await (await import("./agent/run_agent.ts")).runAgentOperation(...args);
+export const runAgentOperationLazily: typeof agents.runAgentOperation = async (
+  operation,
+  ...args
+) => {
+  (await import("./agent/start_guard/permit.ts")).setPermitFor(
+    operation.resource,
+    operation.action,
+  );
+  return await (await import("./agent/run_agent.ts")).runAgentOperation(operation, ...args);
+};
 
 export const runAgentMetadataOrValidationLazily: typeof agents.runAgentMetadataOrValidation =
   async (...args) =>

@@ -6,7 +6,7 @@ import { DEFAULT_CONFIG_PATH } from "../command.ts";
 import type { CliIo } from "../io.ts";
 import { type HbInstallContext, type InstallStepErrorOrNull, removeInstalledFile } from "./job.ts";
 
-/** Without hb, nothing would permit the start of a guarded unit. */
+/** The link that enables hb may remain, and nothing would permit the start of a guarded unit. */
 export async function removeStartGuards(job: HbInstallContext): Promise<InstallStepErrorOrNull> {
   const { status, output } = await job.io.runTool(listStartGuardFiles(), 1024 * 1024);
   if (status !== 0) return `Cannot list the start guards: ${output}`;

@@ -25,8 +25,7 @@ export class Rollback {
     const services = await undoHandovers(
       this.provisions.flatMap(({ release }) => release),
       async () => isWithdrawn = !hadDaemon && !this.hasJoined && await this.#withdraw(starts),
-      "run systemctl disable --now hb on every node, and remove the start guards " +
-        "(docs/operate/systemd-units.md)",
+      "run systemctl disable --now hb on every node",
     );
     // Daemons that remain need their heartbeats.
     return [...services, ...isWithdrawn ? await closeOpenedPorts(begun) : []];
@@ -56,7 +55,6 @@ export class Rollback {
     const runsUnit = async (host: RootShellHost): Promise<boolean> =>
       (await runAllOrAbort(units, (name) => host.unit(name))).some(({ isActive }) => isActive);
     if (!isReversible || await onAny(runsUnit)) return false;
-    // This includes the start guards, which would keep systemd from restoring the service.
     await runAllOrAbort(all, (host) => host.run(DELETE_HB_STATE_SCRIPT));
     return true;
   }

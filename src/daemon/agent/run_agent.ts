@@ -39,7 +39,6 @@ import { runCheckAgentOperation, validateAttributeCheck } from "./attribute_chec
 import { OrphanedAgentProcessTracker } from "./leftovers.ts";
 import { killProcessTreeById, newProcessTreeId } from "../../host/process/kill.ts";
 import { ServiceExitWatcher } from "./service_exit_watcher.ts";
-import { setPermitFor } from "./start_guard/permit.ts";
 import { SystemdUnitAdoptionPolicy } from "./start_sequence.ts";
 import { querySystemd, UnitRestarts } from "./unit_restarts.ts";
 import type { Drainer } from "../vip/drainer.ts";
@@ -290,7 +289,6 @@ async function runOnce(
   const invocation = agentInvocationOf(operation, host);
   if (invocation === null) return DONE;
   const { timeout, resource, secrets: named } = operation;
-  setPermitFor(resource, operation.action);
   const secrets = secretsOf(resource, named);
   const start = bootNow();
   const outcome = await runProgram(invocation, { timeout, secrets, ...options });

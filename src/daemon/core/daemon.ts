@@ -35,7 +35,8 @@ import {
   type StatusDocument,
 } from "../../views/status/mod.ts";
 import { AgentTraitsCache } from "../agent/metadata.ts";
-import { ownExecutablePath } from "../../host/system/own_process.ts";
+import { ownUnit } from "./own_unit.ts";
+import { probeLiveState } from "../agent/start_guard/live_states.ts";
 import { StartGuards } from "../agent/start_guard/start_guard.ts";
 import { ConditionWatcher } from "../alert/condition_watcher.ts";
 import { IncidentWatcher } from "../alert/incident_watcher.ts";
@@ -310,11 +311,10 @@ export class Daemon {
       ({ level, text }) => this.#logger[level](text),
       this.#drainer,
       {
-        around: (operation, run) =>
-          disks.around(operation, async () => {
-            if (operation.action === "start") await this.#startGuards.awaitUpdate();
-            return await this.#databases.around(operation, run);
-          }),
+        around: async (operation, run) => {
+          await this.#startGuards.prepare(operation);
+          return await disks.around(operation, () => this.#databases.around(operation, run));
+        },
         after: (operation) => this.#databases.after(operation),
       },
     );
@@ -345,13 +345,14 @@ export class Daemon {
       earlyHeartbeatAt: earlyHeartbeat?.at ?? null,
       heartbeat,
     });
-    this.#startGuards = new StartGuards(
-      self,
-      absolutePath(paths.state),
-      () => engine instanceof Node ? engine.localControl() : undefined,
-      () => this.#services.disks.unmanaged(),
-      (problem) => this.#logger.warning(problem),
-    );
+    this.#startGuards = new StartGuards(self, absolutePath(paths.state), {
+      control: () => engine instanceof Node ? engine.localControl(bootNow()) : undefined,
+      mounts: () => this.#services.disks.unmanaged(),
+      ownUnit,
+      probe: (id) => probeLiveState(this.#config, id, agents),
+      report: (resource, live) => this.#driver.post({ kind: "liveState", resource, live }),
+      warn: (problem) => this.#logger.warning(problem),
+    });
     this.#driver = new Driver(engine, {
       now: bootNow,
       wall: wallNow,
@@ -624,13 +625,10 @@ export class Daemon {
     );
     if (update === null) return null;
     if (update.why !== null) return update.why;
-    await this.#startGuards.handOverTo(ownExecutablePath());
-    const problem = await this.#prepareRestart() ?? await this.signals.reexec(() => {
+    return await this.#prepareRestart() ?? await this.signals.reexec(() => {
       beforeExec();
       this.hangWatchdog.handOver();
     });
-    this.#startGuards.configure(this.#config);
-    return problem;
   }
 
   async #load(files: LoadedConfigAndKeys, isFile: boolean): Promise<string | null> {
@@ -708,7 +706,7 @@ export class Daemon {
     this.#conditions.close();
     this.#incidents.close();
     this.#duties.close();
-    this.#startGuards.close();
+    const guardsClosed = this.#startGuards.close(code !== "again");
     this.#databases.close();
     this.#events.flush();
     this.#nodeHistory.close();
@@ -727,7 +725,7 @@ export class Daemon {
     this.#services.close(code !== 1);
     // Wait for the notify scripts only after closing the services, which normally disarms the
     // watchdog. Otherwise a slow script could let the watchdog reset the host.
-    await Promise.all([this.#notifier.close(), this.#services.closeAlerts()]);
+    await Promise.all([this.#notifier.close(), this.#services.closeAlerts(), guardsClosed]);
     this.crashLoop.forget();
     if (code !== "again") return this.#end.resolve(code);
     const problem = await this.signals.reexec(() => this.hangWatchdog.handOver());

@@ -1,4 +1,5 @@
 /** Calls systemd about the unit that runs this daemon. */
+import { parseSystemdUnitProperties } from "../../engine/executor/mod.ts";
 import type { Millis } from "../../model/mod.ts";
 import { runHostUtility } from "../../host/process/run_tool.ts";
 import { isUnderSystemd } from "../log/systemd.ts";
@@ -12,6 +13,12 @@ async function query(...command: readonly string[]): Promise<string> {
   const [unit] = /[^/\n]+\.service$/m.exec(Deno.readTextFileSync("/proc/self/cgroup")) ?? [];
   if (unit === undefined) return "";
   return (await runHostUtility(["systemctl", ...command, unit], ANSWER_WITHIN)).output;
+}
+
+/** Returns the unit whose main process this daemon is. Null in the foreground, or if unknown. */
+export async function ownUnit(): Promise<string | null> {
+  const unit = parseSystemdUnitProperties(await query("show", "--property=Id,MainPID"));
+  return unit.get("MainPID") === String(Deno.pid) ? unit.get("Id") ?? null : null;
 }
 
 export const isUnitRestarting = async (): Promise<boolean> =>

@@ -8,6 +8,7 @@ import { LeftoverResourceStopper } from "../../engine/node/mod.ts";
 import { describeEvent } from "../../views/status/mod.ts";
 import { AgentTraitsCache } from "../agent/metadata.ts";
 import { AgentRunner, runAgentOperation } from "../agent/run_agent.ts";
+import { setPermitFor } from "../agent/start_guard/permit.ts";
 import { mayMount } from "../checks/disks/mounts.ts";
 import { DiskOperations } from "../checks/disks/operations.ts";
 import { DiskWatch } from "../checks/disks/watch.ts";
@@ -132,6 +133,7 @@ async function runStops(
     undefined,
     {
       around: async (operation, run) => {
+        setPermitFor(operation.resource, operation.action);
         if (mayMount(operation.resource)) await watch.scanIfDue();
         return await disks.around(operation, run);
       },

@@ -13,6 +13,7 @@ import {
   type FailureClearReason,
   type Instant,
   instantAfter,
+  type LiveState,
   NEVER,
   type NodeName,
   type ResourceConfig,
@@ -73,6 +74,7 @@ import {
 } from "./resource_report.ts";
 import { PausedMonitors, type ResourceIdPredicate } from "./monitoring/paused_monitors.ts";
 import type { UnitRestart } from "./monitoring/unit_restart.ts";
+import { type LocalResource, localResourceOf } from "./local_resource.ts";
 import { nextStopActionsWithoutDc } from "./local_stop.ts";
 import { findFormerNames, sharesAgentWithRemovedResource, unrelatedResources } from "./orphans.ts";
 import type { LocalStopOrDemoteStep } from "./stop_order.ts";
@@ -290,7 +292,20 @@ export class Executor {
       }
       this.#changes.note(record);
       record.manualControl = tag;
+      if (tag === undefined) record.live = undefined;
     }
+  }
+
+  /** Ignores a result that arrives after the manual control has ended. */
+  noteLiveState(id: ResourceId, live: LiveState): void {
+    const record = this.#records.get(id);
+    if (record?.manualControl === undefined || record.live === live) return;
+    record.live = live;
+    this.#changes.note(record);
+  }
+
+  localResources(): readonly LocalResource[] {
+    return [...this.#records.values()].map(localResourceOf);
   }
 
   /**

@@ -41,6 +41,7 @@ export { deriveResourceExecutorConfig, type ResourceExecutorConfig } from "./exe
 export * from "./agent/exit_status.ts";
 export * from "./agent/metadata.ts";
 export * from "./agent/metadata_query.ts";
+export type { LocalResource } from "./local_resource.ts";
 export * from "./operation.ts";
 export {
   MANUAL_CONTROL_UNMANAGED,

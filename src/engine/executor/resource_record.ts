@@ -72,6 +72,7 @@ export interface ExecutorResourceState {
   baseline: FailureBaseline | null;
   backoff: RetryBackoff | null;
   interrupted?: ResourceReport["interrupted"];
+  live?: ResourceReport["live"];
   lockedOut?: ResourceReport["lockedOut"];
   agentProblem?: ResourceReport["agentProblem"];
   stoppedByReboot?: ResourceReport["stoppedByReboot"];

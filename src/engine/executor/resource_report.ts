@@ -71,6 +71,7 @@ export function resourceReportOf(
     ...manualControl !== undefined &&
       (state === "stopped" || manualControl === MANUAL_CONTROL_UNMANAGED) && { manualControl },
     ...hasProvisionalFailure(record) && { provisional: true },
+    ...record.live && { live: record.live },
     ...record.lockedOut && { lockedOut: true },
     ...record.agentProblem && state === "started" && { agentProblem: record.agentProblem },
     ...record.stoppedByReboot && state === "stopped" && { stoppedByReboot: true },

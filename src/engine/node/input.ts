@@ -8,6 +8,7 @@ import type {
   DeploymentReport,
   FenceAction,
   LinkName,
+  LiveState,
   Millis,
   NodeName,
   PingNodeName,
@@ -48,6 +49,8 @@ export type EngineInput =
   | { readonly kind: "agentFinished" } & FinishedOperation
   /** A process of a locally running resource has exited unexpectedly. */
   | { readonly kind: "processEnded"; readonly resource: ResourceId }
+  /** The real state of a guarded resource that an administrator controls. */
+  | { readonly kind: "liveState"; readonly resource: ResourceId; readonly live: LiveState }
   /** The interface of a virtual IP that runs or could run on this node has gone down or come up. */
   | {
     readonly kind: "addressInterface";

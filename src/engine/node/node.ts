@@ -187,8 +187,13 @@ export class Node {
     return mayClaimAddress(this.#parts, id, this.#expected, now);
   }
 
-  localControl(): LocalControl {
-    return localControlOf(this.#parts.executor, this.#parts.runtimeSettings);
+  localControl(now: Instant): readonly LocalControl[] {
+    const { self, executor } = this.#parts;
+    return localControlOf(
+      self,
+      executor,
+      () => deriveNodeStates(this.#parts, this.#view(now), now),
+    );
   }
 
   disksOf(node: NodeName, now: Instant): readonly Disk[] {
@@ -266,6 +271,8 @@ export class Node {
         moveRenamedScores(effects, this.#parts);
         return void this.#out.push(...effects);
       }
+      case "liveState":
+        return executor.noteLiveState(input.resource, input.live);
       case "processEnded":
       case "addressInterface":
         return handleHostEvent(input, executor, now);

@@ -35,6 +35,10 @@ import { WATCHDOG_DEVICE_STATUS_SCHEMA } from "../config/watchdog.ts";
 const RESOURCE_STATE = v.picklist(["unknown", "stopped", "started", "failed", "stopFailed"]);
 export type ResourceState = Infer<typeof RESOURCE_STATE>;
 
+/** Whether a resource really runs on a node, whatever its `ResourceState` is. */
+const LIVE_STATE = v.picklist(["running", "stopped", "unknown"]);
+export type LiveState = Infer<typeof LIVE_STATE>;
+
 /** The actions that have a configurable timeout. */
 export const ACTIONS_WITH_CONFIGURABLE_TIMEOUT = [
   "start",
@@ -209,6 +213,8 @@ export const RESOURCE_REPORT_SCHEMA = v.object({
    * reported state may be outdated. `engine/node/resources/manual_control.ts` explains the value.
    */
   manualControl: v.optional(LENGTH_LIMITED_NAME_SCHEMA),
+  /** Present while an administrator controls a resource that has a start guard. */
+  live: v.optional(LIVE_STATE),
 });
 export interface ResourceReport extends Infer<typeof RESOURCE_REPORT_SCHEMA> {}
 

@@ -20,6 +20,10 @@ export interface GuardedUnit {
   readonly starters: readonly [GuardedResource, ...GuardedResource[]];
   /** Its sockets that start at boot. One fails if a client connects while the unit is skipped. */
   readonly sockets: readonly string[];
+  /** The guarded mounts of its node that it may wait for. Empty for a mount and its parts. */
+  readonly mounts: readonly string[];
+  /** For a mount: itself and the mounts that require it, such as a bind mount. */
+  readonly failedMounts: readonly string[];
   /** It belongs to a disk that may be the node's own, so its guard is neither added nor removed. */
   readonly isInDoubt: boolean;
 }
@@ -44,6 +48,8 @@ function partsOf(name: string, unit: UnitProperties | undefined): readonly strin
   return /\.(service|target)$/.test(name) ? needs.filter((one) => stops.includes(one)) : [];
 }
 
+const isMount = (name: string): boolean => name.endsWith(".mount");
+
 /** @param others the units of the remaining resources, which get no guard as parts either. */
 export async function findGuardedUnits(
   resources: readonly GuardedResource[],
@@ -55,6 +61,8 @@ export async function findGuardedUnits(
   const idOf = (name: string): string => shown.get(name)?.get("Id") ?? name;
   const socketsOf = (name: string): readonly string[] =>
     listed(shown.get(name), ["TriggeredBy"]).filter((one) => one.endsWith(".socket"));
+  const dependentMountsOf = (name: string): readonly string[] =>
+    isMount(name) ? listed(shown.get(name), ["RequiredBy", "BoundBy"]).filter(isMount) : [];
   // A resource without a guard has no permit that could open the mount's.
   const mounts = [...Map.groupBy(unmanaged, ({ unit }) => unit).values()].filter((users) =>
     users.every((one) => one.sharing !== "own" && resources.some(({ id }) => id === one.resource))
@@ -68,7 +76,7 @@ export async function findGuardedUnits(
     for (const [name, unit] of found.value) shown.set(name, unit).set(idOf(name), unit);
     const next = level.flatMap((
       name,
-    ) => [...partsOf(idOf(name), shown.get(name)), ...socketsOf(name)]);
+    ) => [...partsOf(idOf(name), shown.get(name)), ...socketsOf(name), ...dependentMountsOf(name)]);
     level = [...new Set(next)].filter((name) => !shown.has(name));
   }
   const existing = resources
@@ -98,11 +106,22 @@ export async function findGuardedUnits(
   const startsAtBoot = (socket: string): boolean =>
     !owners.has(socket) && !unguarded.has(socket) &&
     listed(shown.get(socket), ["WantedBy"]).includes("sockets.target");
+  const failedMountsOf = (name: string): readonly string[] => {
+    const failed = new Set([name].filter(isMount));
+    for (const mount of failed) for (const next of dependentMountsOf(mount)) failed.add(next);
+    return [...failed].toSorted();
+  };
+  const guardedMounts = [...units].filter(([name]) => isMount(name));
+  const mountsOf = (name: string, { colocated }: GuardedResource): readonly string[] =>
+    isMount(name) || name.startsWith("systemd-fsck@") ? [] : guardedMounts
+      .flatMap(([mount, starters]) => starters.some(({ id }) => colocated.has(id)) ? mount : []);
   return ok(
     [...units].map(([name, starters]) => ({
       name,
       starters,
       sockets: socketsOf(name).filter(startsAtBoot).toSorted(),
+      mounts: mountsOf(name, starters[0]),
+      failedMounts: failedMountsOf(name),
       isInDoubt: inDoubt.includes(name),
     })),
   );

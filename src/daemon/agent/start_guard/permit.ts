@@ -56,7 +56,7 @@ export function setPermit(permit: string, isGranted: boolean): string | null {
 
 /**
  * Grants the permit for a start, and revokes it for a stop, so that nothing restarts the unit behind
- * that stop. This needs no daemon, and also passes a guard that an earlier configuration has left.
+ * that stop. It serves the operations for which no engine decides the permit.
  */
 export function setPermitFor(resource: ResourceConfig, action: AgentAction): void {
   const unit = action === "start" || action === "stop" ? unitOfResource(resource) : null;

@@ -1,63 +1,89 @@
 /**
- * A *start guard* makes systemd skip the start of a unit that must run once, unless this host has
- * the resource's permit (`permit.ts`).
+ * A *start guard* keeps systemd from starting a unit that must run once, unless this host has the
+ * resource's permit (`permit.ts`).
  *
  * A restart by configuration management, a package's script, a socket or a boot would otherwise
  * start a second copy on the standby. To stop that copy afterwards is too late for its data. The
- * guard stays in /etc while hb is stopped, because another node then runs the resource.
+ * guard lasts while hb runs or is enabled, because another node runs the resource if hb is stopped.
  *
- * Invariant: a resource has its permit while it may be active here or is unmanaged. A guard is
- * written only after its permits are decided, so that a new guard cannot catch a running unit.
+ * Invariant: only `permitFor` decides the permit of a guarded resource. A guard is added only after
+ * its permits are decided, so that it cannot catch a running unit.
  */
 import { ok, type Result } from "../../../base/mod.ts";
-import { resourceIdWithoutInstanceNumber } from "../../../engine/executor/mod.ts";
+import {
+  type ResourceAgentOperation,
+  resourceIdWithoutInstanceNumber,
+} from "../../../engine/executor/mod.ts";
 import type { LocalControl } from "../../../engine/node/mod.ts";
-import type { ClusterConfig, Millis, NodeName, UnmanagedMount } from "../../../model/mod.ts";
+import type {
+  ClusterConfig,
+  LiveState,
+  Millis,
+  NodeName,
+  ResourceId,
+  UnmanagedMount,
+} from "../../../model/mod.ts";
 import { hasSystemd } from "../../../host/facts/host.ts";
+import { statOrNull } from "../../../host/file/stat.ts";
 import { runHostUtility } from "../../../host/process/run_tool.ts";
+import { bootNow } from "../../../host/system/clock.ts";
 import { PeriodicTask } from "../../../host/system/periodic_task.ts";
 import { awaitWithTimeout } from "../../../host/system/time_limit.ts";
+import { setTimeout } from "../../../host/system/timers.ts";
 import { showUnitsWith } from "../show_units.ts";
 import { GuardFiles } from "./guard_files.ts";
-import { guardFilesOf } from "./guard_text.ts";
+import { bootFilesOf, guardFilesOf, noticeDirectoryOf } from "./guard_text.ts";
 import { type GuardedResource, guardedResourcesOf } from "./guarded_resources.ts";
-import { findGuardedUnits } from "./guarded_units.ts";
-import { hasGuard } from "./paths.ts";
-import { PERMIT_PREFIX, permitOf, setPermit, unitOfResource } from "./permit.ts";
+import { findGuardedUnits, type GuardedUnit } from "./guarded_units.ts";
+import { readLiveStates } from "./live_states.ts";
+import { hasGuard, isRequiredBy } from "./paths.ts";
+import { permitOf, setPermit, setPermitFor, unitOfResource } from "./permit.ts";
+import { type Permit, permitFor } from "./permit_rule.ts";
 
 /** A unit can gain parts, and an administrator's override should not last. */
 const INTERVAL: Millis = 60_000;
 const RETRY: Millis = 10_000;
+const LIVE_INTERVAL: Millis = 500;
 const UPDATE_WITHIN: Millis = 5000;
 
-/** A stop revokes the permit, so its end in maintenance must count as a change. */
-type PermitState = "stopped" | "unknown" | "unmanaged" | "active";
-/** If resources share a unit, the later state wins. */
-const PRECEDENCE: readonly PermitState[] = ["stopped", "unknown", "unmanaged", "active"];
-
 const show = showUnitsWith((argv, keptBytes) => runHostUtility(argv, undefined, keptBytes));
+
+export interface StartGuardHost {
+  /** Returns undefined in Heartbeat 3 mode. */
+  control(): readonly LocalControl[] | undefined;
+  mounts(): Promise<Result<readonly UnmanagedMount[], string>>;
+  /** Returns the unit whose main process this daemon is, or null. */
+  ownUnit(): Promise<string | null>;
+  probe(id: ResourceId): Promise<LiveState>;
+  report(resource: ResourceId, live: LiveState): void;
+  warn(problem: string): void;
+}
 
 export class StartGuards {
   readonly #files: GuardFiles;
   readonly #task = new PeriodicTask((isCancelled) => this.#queue(isCancelled), "the start guards");
+  readonly #watch = new PeriodicTask(
+    (isCancelled) => this.#reportLiveStates(isCancelled),
+    "the state of unmanaged units",
+  );
   #resources: readonly GuardedResource[] = [];
   #otherUnits: readonly string[] = [];
-  #states: ReadonlyMap<string, PermitState> = new Map();
-  /** True if a guard is not written yet, because a probe has not finished. */
-  #awaitsProbe: boolean = false;
+  #units: readonly GuardedUnit[] = [];
+  #permits: ReadonlyMap<string, Permit> = new Map();
+  /** The guarded resources and instances that an administrator controls. */
+  #manual: readonly LocalControl[] = [];
+  /** True if a guard is not written yet, because its permit is not decided. */
+  #awaitsPermit: boolean = false;
   #guardsMount: boolean = false;
   #updated: Promise<unknown> = Promise.resolve();
   #problems: ReadonlySet<string> = new Set();
 
-  /** @param control returns undefined in Heartbeat 3 mode. */
   constructor(
     private readonly self: NodeName,
     private readonly stateDirectory: string,
-    private readonly control: () => LocalControl | undefined,
-    private readonly mounts: () => Promise<Result<readonly UnmanagedMount[], string>>,
-    private readonly warn: (problem: string) => void,
+    private readonly host: StartGuardHost,
   ) {
-    this.#files = new GuardFiles(stateDirectory);
+    this.#files = new GuardFiles(stateDirectory, host.ownUnit);
   }
 
   configure(config: ClusterConfig): void {
@@ -68,61 +94,96 @@ export class StartGuards {
       .flatMap((resource) => unitOfResource(resource) ?? [])
       .filter((unit) => !units.has(unit) && !unit.includes("@."));
     // A guard that is no longer wanted takes a moment to remove.
-    for (const unit of this.#states.keys()) if (!units.has(unit)) this.#setPermit(unit, true);
-    this.#states = new Map([...this.#states].filter(([unit]) => units.has(unit)));
+    for (const unit of this.#permits.keys()) if (!units.has(unit)) this.#setPermit(unit, true);
+    this.#permits = new Map([...this.#permits].filter(([unit]) => units.has(unit)));
     this.#task.runNow();
   }
 
   /** Makes the permits follow the engine. Call it after each of the engine's turns. */
   review(): void {
-    const before = this.#states;
+    const before = this.#permits;
     this.#setPermits(before);
-    const hasProbed = this.#awaitsProbe &&
-      [...before].some(([unit, was]) => was === "unknown" && this.#states.get(unit) !== was);
-    if (hasProbed) this.#task.runNow();
+    const isDecided = this.#awaitsPermit &&
+      [...before].some(([unit, was]) => was === "unchanged" && this.#permits.get(unit) !== was);
+    if (isDecided) this.#task.runNow();
   }
 
-  /** A start must not meet the stale guard of its disk, because systemd would skip only the mount. */
-  async awaitUpdate(): Promise<void> {
+  /** Brings the permits up to date, because an agent may begin before the engine's turn has ended. */
+  async prepare({ resource, action }: ResourceAgentOperation): Promise<void> {
+    const unit = action === "start" || action === "stop" ? unitOfResource(resource) : null;
+    if (unit === null) return;
+    this.review();
+    // An earlier configuration may have left a guard.
+    if (!this.#permits.has(unit)) setPermitFor(resource, action);
+    if (action === "stop") return;
+    // The stale guard of its disk would fail the start.
     if (this.#guardsMount) await awaitWithTimeout(UPDATE_WITHIN, this.#updated);
+    // A notice that began without the permit would skip this start too.
+    const notices = this.#units
+      .filter(({ mounts, starters }) =>
+        mounts.length > 0 && starters.some((one) => one.unit === unit)
+      )
+      .map(({ name }) => noticeDirectoryOf(name));
+    const until = bootNow() + UPDATE_WITHIN;
+    while (notices.some((path) => statOrNull(path) !== null) && bootNow() < until) {
+      await new Promise((resolve) => setTimeout(resolve, 10));
+    }
   }
 
-  /** Removes the guards until the next `configure`, if the program would grant no permits. */
-  async handOverTo(program: string): Promise<void> {
-    if (this.#resources.length === 0) return;
-    const { status } = await runHostUtility(["grep", "-qaF", "--", PERMIT_PREFIX, program]);
-    if (status !== 1) return;
-    this.#resources = [];
-    this.#task.runAfter(Infinity);
-    await awaitWithTimeout(UPDATE_WITHIN, this.#queue(() => false));
-  }
-
-  close(): void {
+  /** @param isFinal false if the daemon starts again immediately. */
+  async close(isFinal: boolean): Promise<void> {
     this.#task.close();
+    this.#watch.close();
+    if (!isFinal || !hasSystemd()) return;
+    // Nothing would revoke the permit for a manual start once a peer runs the resource.
+    this.#setPermits(
+      this.#permits,
+      (one) => one.elsewhere === "stopped" ? { ...one, elsewhere: "running" } : one,
+    );
+    this.#resources = [];
+    await awaitWithTimeout(
+      UPDATE_WITHIN,
+      this.#updated.then(async () => this.#report(await this.#files.release())),
+    );
   }
 
-  #setPermits(before: ReadonlyMap<string, PermitState>): void {
-    const control = this.#resources.length === 0 ? undefined : this.control();
-    if (control === undefined) return;
-    const active = new Set(control.active.map(resourceIdWithoutInstanceNumber));
-    const notStopped = new Set(control.notStopped.map(resourceIdWithoutInstanceNumber));
-    const states = new Map<string, PermitState>();
-    for (const { id, unit } of this.#resources) {
-      const idle = notStopped.has(id) ? "unknown" : "stopped";
-      const state = active.has(id) ? "active" : control.isUnmanaged(id) ? "unmanaged" : idle;
-      const other = states.get(unit) ?? "stopped";
-      states.set(unit, PRECEDENCE.indexOf(state) > PRECEDENCE.indexOf(other) ? state : other);
+  #setPermits(
+    before: ReadonlyMap<string, Permit>,
+    assume: (control: LocalControl) => LocalControl = (control) => control,
+  ): void {
+    const control = this.#resources.length === 0 ? [] : this.host.control() ?? [];
+    const byId = Map.groupBy(control.map(assume), ({ id }) => resourceIdWithoutInstanceNumber(id));
+    const controlOf = ({ id }: GuardedResource): readonly LocalControl[] => byId.get(id) ?? [];
+    const byUnit = Map.groupBy(this.#resources, ({ unit }) => unit);
+    this.#permits = new Map(
+      [...byUnit].map(([unit, resources]) => [unit, permitFor(resources.flatMap(controlOf))]),
+    );
+    for (const [unit, permit] of this.#permits) {
+      if (permit === "unchanged" || permit === before.get(unit)) continue;
+      this.#setPermit(unit, permit === "granted");
     }
-    this.#states = states;
-    for (const [unit, state] of states) {
-      if (state === "unknown" || state === before.get(unit)) continue;
-      this.#setPermit(unit, state !== "stopped");
-    }
+    const wasWatching = this.#manual.length > 0;
+    this.#manual = this.#resources.flatMap(controlOf).filter(({ isManual }) => isManual);
+    if (!wasWatching && this.#manual.length > 0) this.#watch.runNow();
   }
 
   #setPermit(unit: string, isGranted: boolean): void {
     const problem = setPermit(permitOf(unit), isGranted);
-    if (problem !== null) this.warn(problem);
+    if (problem !== null) this.host.warn(problem);
+  }
+
+  async #reportLiveStates(isCancelled: () => boolean): Promise<Millis> {
+    // The first update finds the disks that belong to a resource.
+    if (this.#units.length === 0) await this.#updated;
+    const ids = new Set(this.#manual.map(({ id }) => resourceIdWithoutInstanceNumber(id)));
+    const resources = this.#resources.filter(({ id }) => ids.has(id));
+    const states = await readLiveStates(resources, this.#units, show, this.host.probe);
+    if (isCancelled()) return Infinity;
+    for (const { id, live } of this.#manual) {
+      const state = states.get(resourceIdWithoutInstanceNumber(id));
+      if (state !== undefined && state !== live) this.host.report(id, state);
+    }
+    return this.#manual.length > 0 ? LIVE_INTERVAL : Infinity;
   }
 
   /** A cancelled update may still be writing. */
@@ -133,8 +194,9 @@ export class StartGuards {
   }
 
   async #update(isCancelled: () => boolean): Promise<Millis> {
+    const { stateDirectory } = this;
     const resources = this.#resources;
-    const mounts = resources.length === 0 ? ok([]) : await this.mounts();
+    const mounts = resources.length === 0 ? ok([]) : await this.host.mounts();
     const units = mounts.ok
       ? await findGuardedUnits(resources, this.#otherUnits, show, mounts.value)
       : mounts;
@@ -143,25 +205,29 @@ export class StartGuards {
       this.#report([`Cannot update the start guards: ${units.problem}`]);
       return RETRY;
     }
+    this.#units = units.value;
     this.#setPermits(new Map());
-    this.#awaitsProbe = false;
     this.#guardsMount ||= mounts.ok && mounts.value.length > 0;
-    const files = new Map<string, string | null>();
-    for (const guarded of units.value) {
-      const isDecided = guarded.starters.every(({ unit }) => this.#states.get(unit) !== "unknown");
-      this.#awaitsProbe ||= !isDecided;
-      for (const [path, text] of guardFilesOf(guarded, resources, this.stateDirectory)) {
-        files.set(path, isDecided && (!guarded.isInDoubt || hasGuard(guarded.name)) ? text : null);
-      }
-    }
-    const problems = await this.#files.update(files);
+    const isDecided = ({ starters }: GuardedUnit): boolean =>
+      starters.every(({ unit }) => this.#permits.get(unit) !== "unchanged");
+    const written = units.value
+      .filter((one) => hasGuard(one.name) || (isDecided(one) && !one.isInDoubt));
+    this.#awaitsPermit = units.value.some((one) => !isDecided(one) && !written.includes(one));
+    const files = written.flatMap((guarded) => [
+      // The masks come first, because any reload may load a file.
+      ...guarded.failedMounts.flatMap((mount) =>
+        bootFilesOf(mount, stateDirectory, (target) => isRequiredBy(target, mount))
+      ),
+      ...guardFilesOf(guarded, resources, stateDirectory),
+    ]);
+    const problems = await this.#files.update(new Map(files));
     this.#report(problems);
     if (units.value.some(({ isInDoubt }) => isInDoubt)) return RETRY;
     return resources.length > 0 || problems.length > 0 ? INTERVAL : Infinity;
   }
 
   #report(problems: readonly string[]): void {
-    for (const problem of problems) if (!this.#problems.has(problem)) this.warn(problem);
+    for (const problem of problems) if (!this.#problems.has(problem)) this.host.warn(problem);
     this.#problems = new Set(problems);
   }
 }

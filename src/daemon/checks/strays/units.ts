@@ -12,7 +12,7 @@ import {
 } from "../../../model/mod.ts";
 import type { RunUtility } from "../../../host/system/utility.ts";
 import { showUnitsWith, type UnitProperties } from "../../agent/show_units.ts";
-import { START_GUARD_DROP_IN, UNIT_DIRECTORIES } from "../../agent/start_guard/paths.ts";
+import { RUNTIME_UNITS, START_GUARD_DROP_IN } from "../../agent/start_guard/paths.ts";
 
 const PROPERTIES: readonly string[] = [
   ...["Id", "ActiveState", "UnitFileState"],
@@ -80,7 +80,7 @@ export const findActiveOrEnabledSystemdUnits = (
 /** Only a guard that outlasts a boot counts. */
 const hasStartGuard = (unit: UnitProperties | undefined): boolean =>
   unitListOf(unit, "DropInPaths")
-    .some((path) => path.startsWith(UNIT_DIRECTORIES[0]) && path.endsWith(START_GUARD_DROP_IN));
+    .some((path) => !path.startsWith(RUNTIME_UNITS) && path.endsWith(START_GUARD_DROP_IN));
 
 function findingsOf(
   resource: ResourceId,

@@ -269,6 +269,7 @@ export class Heartbeat3MemberEngine {
       case "virtualIpAnswered":
       case "externalChecks":
       case "databases":
+      case "liveState":
       case "hostScanned":
       case "hostObserved":
       case "readinessDue":

@@ -67,6 +67,7 @@ const RESOURCE = {
   checkFault: "internal",
   outdoes: "internal",
   checkErrors: "internal",
+  live: "internal",
   stoppedByReboot: "internal",
   lockedOut: "internal",
   agentProblem: "internal",

@@ -74,6 +74,7 @@ const REPORT: Readonly<Record<keyof ResourceReport, "plan" | "progress" | "displ
   definition: "progress",
   reloadsTo: "progress",
   checkErrors: "display",
+  live: "display",
   stoppedByReboot: "display",
   agentProblem: "display",
   history: "display",

@@ -1,0 +1,42 @@
+/**
+ * The systemd generator that provides the start guards while hb is enabled.
+ *
+ * A drop-in in /etc would outlast hb, and one in /run would miss the boot. systemd runs a generator
+ * before it starts any unit, and again at `systemctl enable` and `disable`. The script contains the
+ * guards, so it needs neither hb's executable nor its configuration, nor /var.
+ */
+import { quoteShellArgument } from "../../../base/mod.ts";
+import { GENERATORS, GUARD_PREFIX, ownerLineOf, PERMANENT_UNITS } from "./paths.ts";
+
+export const generatorPathOf = (hbUnit: string): string =>
+  `${GENERATORS}/${GUARD_PREFIX}${hbUnit.replace(/\.service$/, "")}`;
+
+/** Exits with 0 or 1. It reads the links, because a generator cannot call systemd. */
+export const isEnabledScript = (unit: string, units: string = PERMANENT_UNITS): string =>
+  `(for link in ${units}/*.*/${
+    quoteShellArgument(unit)
+  }; do [ ! -L "$link" ] || exit 0; done; exit 1)`;
+
+/** @param files the texts by their paths below a unit directory. */
+export function generatorOf(
+  hbUnit: string,
+  stateDirectory: string,
+  files: ReadonlyMap<string, string>,
+  units: string = PERMANENT_UNITS,
+): string {
+  const owner = quoteShellArgument(ownerLineOf(stateDirectory));
+  const directories = new Set([...files.keys()].flatMap((path) => /^.*(?=\/)/.exec(path) ?? []));
+  const writes = [...files]
+    .map(([path, text]) => `printf %s ${quoteShellArgument(text)} >./${quoteShellArgument(path)}`);
+  return `#!/bin/sh
+# Written by hb. Provides the start guards while ${hbUnit} is enabled.
+${ownerLineOf(stateDirectory)}
+${isEnabledScript(hbUnit, units)} || exit 0
+# After a return to hb 0.10.0, only its guards are current.
+! grep -qsxF ${owner} ${units}/${GUARD_PREFIX}*.service || exit 0
+cd "\${2:?}" || exit
+umask 022
+mkdir -p -- ${[...directories].map(quoteShellArgument).join(" ")}
+${writes.join("\n")}
+`;
+}
