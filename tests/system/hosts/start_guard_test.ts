@@ -8,13 +8,17 @@ import { bareHostScenario } from "./host_scenario.ts";
 import { installCluster } from "./install_cluster.ts";
 
 const UNITS = "/etc/systemd/system";
+const GENERATED = "/run/systemd/generator.early";
 const STORE = "store@a\\x2db.service";
 const AT_BOOT = "\n[Install]\nWantedBy=multi-user.target";
 const server = (name: string): string => `[Service]\nExecStart=/bin/bash /opt/server ${name}`;
 
 const FILES: Readonly<Record<string, string>> = {
   // Its own triggering condition must not outweigh the guard.
-  "store@.service": `${server("store")}\n[Unit]\nConditionPathExists=|/etc${AT_BOOT}`,
+  "store@.service": `${server("store")}\n[Unit]\nConditionPathExists=|/etc\n` +
+    `RequiresMountsFor=/srv/queue${AT_BOOT}`,
+  "backup.service": "[Service]\nType=oneshot\nExecStart=/bin/touch /run/backed-up\n" +
+    `[Unit]\nRequiresMountsFor=/srv/my-data${AT_BOOT}`,
   "suite.service": "[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStart=/bin/true\n" +
     `[Unit]\nWants=member.service${AT_BOOT}`,
   "member.service": `${server("member")}\n[Unit]\nPartOf=suite.service`,
@@ -51,8 +55,9 @@ params = { device = "/opt", directory = "/srv/my-data/", fstype = "none", option
   legacy: 'agent = "lsb:legacy"',
 };
 
-const STARTS = `store@a\\\\x2db suite member lazy.socket lazy real legacy srv-queue.mount ` +
-  "srv-my\\\\x2ddata.mount";
+const SERVICES = "store@a\\\\x2db suite member lazy.socket lazy real legacy";
+const MOUNTS = "srv-queue.mount srv-my\\\\x2ddata.mount";
+const STARTS = `${SERVICES} ${MOUNTS}`;
 const ALL = "/srv/my-data /srv/queue lazy legacy member real store";
 
 const fileWith = (members: readonly string[]): string =>
@@ -76,13 +81,23 @@ LC_ALL=C sort | xargs`,
 const awaitRunning = (host: BootedHost, expected: string): Promise<void> =>
   eventuallyMatches(() => running(host), new RegExp(`^${expected}$`));
 
-/** Every start must succeed, as in a package's script, and start nothing. */
+/** A service's restart must succeed, as in a package's script. A job must not run without its disk. */
 async function assertGuarded(host: BootedHost): Promise<void> {
-  await host.shell(`systemctl restart ${STARTS} && /etc/init.d/legacy start && sleep 0.3`);
+  await host.shell(`set -e; systemctl restart ${SERVICES}; /etc/init.d/legacy start
+for unit in ${MOUNTS} backup; do if systemctl start $unit; then exit 1; fi; done
+test ! -e /run/backed-up; sleep 0.3`);
   assertEquals(await running(host), "");
 }
 
-const awaitGuards = (host: BootedHost, directory = UNITS): Promise<void> =>
+const awaitPermit = (host: BootedHost, unit: string, isGranted: boolean): Promise<void> =>
+  eventually(async () =>
+    ((await host.run("test", "-e", `/run/hb-permit-${unit}`)).status === 0) === isGranted
+  );
+
+const guardFilesOn = (host: BootedHost, directories: string): Promise<string> =>
+  host.shell(`find ${directories} -name '*hb-guard*' -o -empty -path '*-fs.target.requires/*'`);
+
+const awaitGuards = (host: BootedHost, directory = GENERATED): Promise<void> =>
   eventuallyMatches(
     () =>
       host.shell(`systemctl show -p DropInPaths ${STARTS} | grep -c '${directory}/[^ ]*guard'; :`),
@@ -104,11 +119,16 @@ bareHostScenario("the start guard", async (lab, context) => {
     await host.shell("systemctl disable --now firewalld; mkdir -p /opt /srv/my-data");
     await host.write("/opt/server", 'exec -a "server-$1" sleep infinity\n');
     await host.write("/etc/init.d/legacy", INIT_SCRIPT, 0o755);
-    await host.write("/etc/fstab", "/opt /srv/my-data none bind 0 0\n");
+    await host.write(
+      "/etc/fstab",
+      "/opt /srv/my-data none bind 0 0\n/srv/my-data /mnt none bind 0 0\n",
+    );
     for (const [name, text] of Object.entries(FILES)) {
       await host.write(`${UNITS}/${name}`, `${text}\n`);
     }
-    await host.shell(`systemctl enable real suite '${STORE}'; systemctl enable --now real.socket`);
+    await host.shell(
+      `systemctl enable backup real suite '${STORE}'; systemctl enable --now real.socket`,
+    );
   }));
   await installCluster(lab.hosts, HB[0], fileWith(Object.keys(MEMBERS)));
   await awaitRunning(n1, ALL);
@@ -127,6 +147,10 @@ bareHostScenario("the start guard", async (lab, context) => {
     assertEquals(await running(n2), "");
     assertNotMatch((await n2.hb("check")).output, /Unit enabled/);
     await n2.shell("systemctl start nginx && pgrep nginx && systemctl stop nginx real.timer");
+  });
+
+  await step("lets a job run beside its disk", async () => {
+    await n1.shell("systemctl start backup && rm /run/backed-up");
   });
 
   await step("permits a restart on the active node, also while the daemon is down", async () => {
@@ -152,49 +176,81 @@ touch /run/last; ! touch /run/more`);
     await assertGuarded(n1);
   });
 
-  await step("permits a manual start in maintenance, and for an unmanaged resource", async () => {
+  await step("permits a manual start only while no other node runs the resource", async () => {
     for (
       const [begin, end] of [
         ["maintenance on", "maintenance off"],
-        ["maintenance on n1", "maintenance off n1"],
         ["set resource.aliased.maintenance true", "set resource.aliased.maintenance false"],
         ["unmanage data", "manage data"],
       ]
     ) {
-      await n1.shell(`hb ${begin} && systemctl start real`);
+      await n1.shell(`hb ${begin}`);
+      await assertGuarded(n1);
+      await n2.shell("systemctl restart real && systemctl is-active real && systemctl stop real");
+      await awaitPermit(n1, "alias.service", true);
+      await n1.shell("systemctl start real");
       await awaitRunning(n1, "real");
-      await n1.shell(`systemctl stop real && hb ${end}`);
+      await awaitPermit(n2, "alias.service", false);
+      await n1.shell("systemctl stop real");
+      await awaitPermit(n2, "alias.service", true);
+      await n2.shell(`systemctl start real && hb ${end}`);
       await awaitIdle(lab.hosts);
+      await awaitRunning(n2, ALL);
       await assertGuarded(n1);
     }
   });
 
-  await step("covers a boot without hb, and the logged command overrides it", async () => {
+  await step("stays closed while only the standby is in maintenance", async () => {
+    await n1.shell("hb maintenance on n1");
+    await assertGuarded(n1);
+    await n1.shell("hb maintenance off n1");
+    await awaitIdle(lab.hosts);
+  });
+
+  await step("follows an init script and a disk in maintenance, and closes with hb", async () => {
+    await n2.shell(`hb maintenance on && systemctl stop '${STORE}' && pkill -f ^server-legacy`);
+    await awaitPermit(n1, "legacy.service", true);
+    // The service's permit would mount its disk a second time.
+    await n1.shell(`systemctl restart '${STORE}'`);
+    assertEquals(await running(n1), "");
+    await n1.shell("systemctl stop hb");
+    await assertGuarded(n1);
+    await n1.shell("systemctl start hb");
+    await n2.shell("hb maintenance off");
+    await awaitRunning(n2, ALL);
+    await awaitIdle(lab.hosts);
+  });
+
+  await step("covers a boot with a broken hb, and the logged command overrides it", async () => {
     await moveTo(n1, n2);
-    await n1.shell("systemctl disable --now hb");
+    await n1.shell("systemctl stop hb && chmod -x /usr/local/bin/hb && mv /etc/hb /etc/hb.away");
     await awaitRunning(n2, ALL);
     await assertGuarded(n1);
     await n1.powerOff();
     await n1.powerOn();
     assertEquals(await running(n1), "");
+    await n1.shell("systemctl is-active local-fs.target && systemctl stop hb");
     await assertGuarded(n1);
     const log = await n1.shell(`journalctl -b -o cat -u '${STORE}'`);
     await n1.shell(/, run: (.*)/.exec(log)?.[1] ?? "false");
-    await awaitRunning(n1, "store");
-    await n1.shell(`systemctl stop '${STORE}' && systemctl enable --now hb`);
+    await awaitRunning(n1, "/srv/queue store");
+    await n1.shell(`systemctl stop '${STORE}' srv-queue.mount
+chmod +x /usr/local/bin/hb && mv /etc/hb.away /etc/hb && systemctl start hb`);
     await n1.sees("data", "n2", EVENTUAL_TIMEOUT_MS);
     await awaitIdle(lab.hosts);
     await assertGuarded(n1);
   });
 
-  await step("moves to /run if it cannot be written to /etc", async () => {
-    await n1.shell(`set -e; systemctl stop hb; rm ${UNITS}/*.d/zz-hb-guard.conf
-mount --bind -o ro ${UNITS} ${UNITS}; systemctl daemon-reload; systemctl start hb`);
+  await step("stays in /run if the generator cannot be written", async () => {
+    const generators = "/etc/systemd/system-generators";
+    await n1.shell(`set -e; systemctl stop hb; rm ${generators}/hb-guard-hb
+mount --bind -o ro ${generators} ${generators}; systemctl daemon-reload; systemctl start hb`);
     await awaitGuards(n1, "/run/systemd/system");
+    await n1.shell("systemctl stop hb");
     await assertGuarded(n1);
+    await n1.shell(`umount ${generators} && systemctl start hb`);
     await n1.sees("data", "n2", EVENTUAL_TIMEOUT_MS);
     await moveTo(n1, n2);
-    await n1.shell(`umount ${UNITS}`);
   });
 
   await step("ends with its resource, and leaves another cluster's guard", async () => {
@@ -215,10 +271,17 @@ echo '# State directory: /var/lib/hb-other' >${foreign}`);
     await awaitRunning(n2, "member");
   });
 
-  await step("ends with an uninstallation", async () => {
-    await n2.shell("systemctl disable --now hb && hb install --uninstall");
-    assertEquals(await n2.shell("find /etc/systemd /run/systemd/system -name '*hb-guard*'"), "");
+  await step("lasts while a disabled hb runs, and ends with it", async () => {
+    await n2.shell(
+      `rm -r ${UNITS}/other.service.d && systemctl stop suite && systemctl disable hb`,
+    );
+    await n2.shell("systemctl restart real");
+    assertEquals(await running(n2), "");
+    await n2.shell("systemctl stop hb");
+    assertEquals(await guardFilesOn(n2, `${UNITS} /run/systemd/system /run/systemd/gen*`), "");
     await n2.shell(`systemctl start ${STARTS}`);
     await awaitRunning(n2, ALL);
+    await n2.shell("hb install --uninstall");
+    assertEquals(await guardFilesOn(n2, "/etc/systemd"), "");
   });
 });

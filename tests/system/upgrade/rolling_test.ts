@@ -5,9 +5,14 @@ import type { BootedHost } from "../../support/lab/booted_host.ts";
 import { NEW, OLD } from "./options.ts";
 import { addJobs, awaitState, fromRelease } from "./released_cluster.ts";
 
-const guardsOn = (host: BootedHost): Promise<string> =>
-  host.shell(`find /etc/systemd /run/systemd/system -name '*hb-guard*'
-    systemctl show -P DropInPaths job | grep hb-guard; :`);
+/** Waits until the job's guard comes from the directory, and /etc has one only in that case. */
+const awaitGuardIn = (host: BootedHost, directory: string): Promise<void> =>
+  eventuallyMatches(
+    () =>
+      host.shell(`{ systemctl show -P DropInPaths job | tr ' ' '\\n'
+        find /etc/systemd/system -name zz-hb-guard.conf; } | grep hb-guard | uniq`),
+    new RegExp(`^${directory}/job\\.service\\.d/zz-hb-guard\\.conf\\n?$`),
+  );
 
 fromRelease(
   "an upgrade, a return to the last release and a second upgrade lose no request and no change",
@@ -16,15 +21,19 @@ fromRelease(
     await addJobs(hosts, ["job"]);
     const readPid = () => n1.shell("systemctl show -P MainPID job");
     const pid = await readPid();
+    // A tool starts the job on a standby throughout both changes of version.
+    await awaitGuardIn(n3, "/etc/systemd/system");
+    await n3.shell(`systemd-run --unit=tool sh -c 'while sleep 0.05; do systemctl start job
+      systemctl -q is-active job && touch /run/ran-twice; done'`);
     await admin.apply(n2);
     await admin.replace(NEW, n1, n2, n3);
     await admin.apply(n3);
-    for (const host of hosts) await eventuallyMatches(() => guardsOn(host), /job\.service\.d/);
+    for (const host of hosts) await awaitGuardIn(host, "/run/systemd/generator.early");
 
-    // The last release must grant the permits for these start guards.
     await admin.replace(OLD, n2, n1, n3);
-    for (const host of hosts) await eventuallyMatches(() => guardsOn(host), /job\.service\.d/);
+    for (const host of hosts) await awaitGuardIn(host, "/etc/systemd/system");
     assertEquals(await readPid(), pid);
+    await n3.shell("systemctl stop tool && test ! -e /run/ran-twice");
     await n1.shell("hb move job n2");
     await awaitState(n2, "job", "running");
 

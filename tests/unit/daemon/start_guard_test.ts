@@ -1,9 +1,11 @@
-/** The choice of guarded resources and units. tests/system/hosts tests the guard on systemd. */
+/** The guarded units, and the generator. tests/system/hosts tests the guard on systemd. */
 import { assert, assertEquals } from "@std/assert";
 import { ok } from "../../../src/base/mod.ts";
 import type { ShowUnits } from "../../../src/daemon/agent/show_units.ts";
 import { guardedResourcesOf } from "../../../src/daemon/agent/start_guard/guarded_resources.ts";
 import { findGuardedUnits } from "../../../src/daemon/agent/start_guard/guarded_units.ts";
+import { generatorOf } from "../../../src/daemon/agent/start_guard/generator.ts";
+import { readLiveStates } from "../../../src/daemon/agent/start_guard/live_states.ts";
 import { unitOfResource } from "../../../src/daemon/agent/start_guard/permit.ts";
 import {
   asNodeName,
@@ -91,4 +93,66 @@ Deno.test("a service's permit guards the mount of a shared disk, but not of the 
   assertEquals(await guardOf("own", "app"), "none");
   assertEquals(await guardOf("unknown", "app"), "unchanged");
   assertEquals(await guardOf("shared", "app", "web"), "none");
+});
+
+const showOf = (units: Readonly<Record<string, Record<string, string>>>): ShowUnits => (names) =>
+  Promise.resolve(
+    ok(new Map(names.map((name) => [name, new Map(Object.entries(units[name] ?? {}))]))),
+  );
+
+Deno.test("the mounts that fail with a refused mount are found through each other", async () => {
+  const config = configOf(table("disk", "systemd:srv.mount"));
+  const show = showOf({
+    "srv.mount": { RequiredBy: "www.mount backup.service local-fs.target" },
+    "www.mount": { RequiredBy: "www-logs.mount" },
+  });
+  const found = await findGuardedUnits(guarded(config), [], show);
+  assert(found.ok);
+  assertEquals(found.value[0]?.failedMounts, ["srv.mount", "www-logs.mount", "www.mount"]);
+});
+
+Deno.test("a resource runs until its unit and its shared disk have stopped", async () => {
+  const resources = guarded(configOf(table("app", "systemd:app")));
+  const stateOf = async (app: Record<string, string>, disk: string, sharing: Sharing) => {
+    const show = showOf({
+      "app.service": app,
+      "srv.mount": { ActiveState: disk, Requires: "systemd-fsck@sdb.service" },
+      "systemd-fsck@sdb.service": { ActiveState: "active" },
+    });
+    const mounts = [{ resource: asResourceId("app"), unit: "srv.mount", sharing }];
+    const units = await findGuardedUnits(resources, [], show, mounts);
+    assert(units.ok);
+    const states = await readLiveStates(resources, units.value, show, () => Promise.reject());
+    return states.get(asResourceId("app"));
+  };
+  assertEquals(await stateOf({ ActiveState: "failed" }, "inactive", "shared"), "stopped");
+  assertEquals(await stateOf({ ActiveState: "deactivating" }, "inactive", "shared"), "running");
+  assertEquals(await stateOf({ ActiveState: "inactive" }, "active", "shared"), "running");
+  assertEquals(await stateOf({ ActiveState: "inactive" }, "active", "unknown"), "stopped");
+  assertEquals(await stateOf({ ActiveState: "inactive", Job: "7" }, "inactive", "own"), "unknown");
+  assertEquals(await stateOf({}, "inactive", "shared"), "unknown");
+});
+
+Deno.test("the generator writes the guards only while its hb is enabled and is not 0.10.0", async () => {
+  const root = await Deno.makeTempDir();
+  const [path, text] = ["a\\x2db.mount.d/guard.conf", "it's $HOME\\n%s\n"];
+  const script = generatorOf("hb@a.service", "/var/lib/hb-a", new Map([[path, text]]), root);
+  const generate = async (): Promise<string | null> => {
+    const early = await Deno.makeTempDir({ dir: root });
+    const args = ["-c", script, "generator", "/nonexistent", early];
+    assert((await new Deno.Command("sh", { args }).output()).success);
+    return await Deno.readTextFile(`${early}/${path}`).catch(() => null);
+  };
+  try {
+    await Deno.mkdir(`${root}/multi-user.target.wants`);
+    await Deno.symlink("/missing", `${root}/multi-user.target.wants/hb.service`);
+    assertEquals(await generate(), null);
+    await Deno.symlink("/missing", `${root}/multi-user.target.wants/hb@a.service`);
+    await Deno.writeTextFile(`${root}/hb-guard-b.service`, "# State directory: /var/lib/hb-ab\n");
+    assertEquals(await generate(), text);
+    await Deno.writeTextFile(`${root}/hb-guard-a.service`, "# State directory: /var/lib/hb-a\n");
+    assertEquals(await generate(), null);
+  } finally {
+    await Deno.remove(root, { recursive: true });
+  }
 });
