@@ -346,7 +346,8 @@ export class Daemon {
       heartbeat,
     });
     this.#startGuards = new StartGuards(self, absolutePath(paths.state), {
-      control: () => engine instanceof Node ? engine.localControl(bootNow()) : undefined,
+      control: (which) =>
+        engine instanceof Node ? engine.localControl(which, bootNow()) : undefined,
       mounts: () => this.#services.disks.unmanaged(),
       ownUnit,
       probe: (id) => probeLiveState(this.#config, id, agents),

@@ -304,8 +304,8 @@ export class Executor {
     this.#changes.note(record);
   }
 
-  localResources(): readonly LocalResource[] {
-    return [...this.#records.values()].map(localResourceOf);
+  localResources(which: ResourceIdPredicate): readonly LocalResource[] {
+    return [...this.#records.values()].filter(({ id }) => which(id)).map(localResourceOf);
   }
 
   /**

@@ -187,13 +187,10 @@ export class Node {
     return mayClaimAddress(this.#parts, id, this.#expected, now);
   }
 
-  localControl(now: Instant): readonly LocalControl[] {
+  localControl(which: (id: ResourceId) => boolean, now: Instant): readonly LocalControl[] {
     const { self, executor } = this.#parts;
-    return localControlOf(
-      self,
-      executor,
-      () => deriveNodeStates(this.#parts, this.#view(now), now),
-    );
+    const nodes = () => deriveNodeStates(this.#parts, this.#view(now), now);
+    return localControlOf(self, executor.localResources(which), nodes);
   }
 
   disksOf(node: NodeName, now: Instant): readonly Disk[] {

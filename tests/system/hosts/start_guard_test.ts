@@ -35,7 +35,7 @@ const INIT_SCRIPT = `#!/bin/sh
 # Provides: legacy
 # Default-Start: 2 3 4 5
 ### END INIT INFO
-. /lib/lsb/init-functions
+[ $1 = status ] || . /lib/lsb/init-functions
 case $1 in
   start) setsid /bin/bash /opt/server legacy >/dev/null 2>&1 & ;;
   stop) pkill -xf "server-legacy infinity"; : ;;
@@ -90,8 +90,9 @@ test ! -e /run/backed-up; sleep 0.3`);
 }
 
 const awaitPermit = (host: BootedHost, unit: string, isGranted: boolean): Promise<void> =>
-  eventually(async () =>
-    ((await host.run("test", "-e", `/run/hb-permit-${unit}`)).status === 0) === isGranted
+  eventuallyMatches(
+    () => host.shell(`test -e /run/hb-permit-${unit}; echo $?`),
+    isGranted ? /^0/ : /^1/,
   );
 
 const guardFilesOn = (host: BootedHost, directories: string): Promise<string> =>
@@ -154,10 +155,10 @@ bareHostScenario("the start guard", async (lab, context) => {
   });
 
   await step("permits a restart on the active node, also while the daemon is down", async () => {
-    const pid = (): Promise<string> => n1.shell("pgrep -f ^server-store");
+    const pid = (): Promise<string> => n1.shell("pgrep -f ^server-store; :");
     const before = await pid();
     await n1.shell(`systemctl kill --kill-who=main -s KILL hb; systemctl restart '${STORE}'`);
-    await eventually(async () => await pid() !== before);
+    await eventually(async () => ![before, ""].includes(await pid()));
     await n1.sees("data", "n1", EVENTUAL_TIMEOUT_MS);
     await awaitRunning(n1, ALL);
     assertNotMatch(await n1.journal(), /Start skipped/);
@@ -208,7 +209,11 @@ touch /run/last; ! touch /run/more`);
   });
 
   await step("follows an init script and a disk in maintenance, and closes with hb", async () => {
-    await n2.shell(`hb maintenance on && systemctl stop '${STORE}' && pkill -f ^server-legacy`);
+    await n2.shell(`hb maintenance on && systemctl stop '${STORE}' legacy`);
+    await awaitPermit(n1, "legacy.service", true);
+    await n2.shell("systemd-run --unit=bare bash /opt/server legacy");
+    await awaitPermit(n1, "legacy.service", false);
+    await n2.shell("systemctl stop bare");
     await awaitPermit(n1, "legacy.service", true);
     // The service's permit would mount its disk a second time.
     await n1.shell(`systemctl restart '${STORE}'`);
@@ -221,8 +226,17 @@ touch /run/last; ! touch /run/more`);
     await awaitIdle(lab.hosts);
   });
 
-  await step("covers a boot with a broken hb, and the logged command overrides it", async () => {
+  await step("follows a move while a tool starts the service on both nodes", async () => {
+    await Promise.all(lab.hosts.map(async (host) => {
+      await host.write("/opt/tool", `while :; do systemctl start '${STORE}'; done\n`);
+      await host.shell("systemd-run --unit=tool sh /opt/tool");
+    }));
     await moveTo(n1, n2);
+    await Promise.all(lab.hosts.map((host) => host.shell("systemctl stop tool")));
+    assertNotMatch(await n1.journal(), /Result of start of \w+: (?!ok)/);
+  });
+
+  await step("covers a boot with a broken hb, and the logged command overrides it", async () => {
     await n1.shell("systemctl stop hb && chmod -x /usr/local/bin/hb && mv /etc/hb /etc/hb.away");
     await awaitRunning(n2, ALL);
     await assertGuarded(n1);

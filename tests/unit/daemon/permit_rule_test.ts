@@ -8,7 +8,7 @@ import { Rig, WEB } from "../engine/node/rig.ts";
 const resource = asResourceId("nginx");
 
 const permitOn = (rig: Rig, node: NodeName): Permit =>
-  permitFor(rig.daemons.get(node)!.node.localControl(rig.now).filter(({ id }) => id === resource));
+  permitFor(rig.daemons.get(node)!.node.localControl((id) => id === resource, rig.now));
 
 const permits = (rig: Rig): readonly Permit[] => [permitOn(rig, n1), permitOn(rig, n2)];
 

@@ -75,9 +75,10 @@ export function guardFilesOf(
     [
       `${unit}.d/${START_GUARD_DROP_IN}`,
       textOf(`${id} starts only on the node where hb runs it`, stateDirectory, [
+        // systemd names the last condition that is not met.
+        ...skip.dropIn,
         `${isMount ? "Assert" : "Condition"}${test("")}`,
         `Wants=${[notice, ...sockets].join(" ")}`,
-        ...skip.dropIn,
       ]),
     ],
   ];

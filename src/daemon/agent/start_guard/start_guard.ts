@@ -50,7 +50,7 @@ const show = showUnitsWith((argv, keptBytes) => runHostUtility(argv, undefined, 
 
 export interface StartGuardHost {
   /** Returns undefined in Heartbeat 3 mode. */
-  control(): readonly LocalControl[] | undefined;
+  control(which: (id: ResourceId) => boolean): readonly LocalControl[] | undefined;
   mounts(): Promise<Result<readonly UnmanagedMount[], string>>;
   /** Returns the unit whose main process this daemon is, or null. */
   ownUnit(): Promise<string | null>;
@@ -67,6 +67,7 @@ export class StartGuards {
     "the state of unmanaged units",
   );
   #resources: readonly GuardedResource[] = [];
+  #ids: ReadonlySet<ResourceId> = new Set();
   #otherUnits: readonly string[] = [];
   #units: readonly GuardedUnit[] = [];
   #permits: ReadonlyMap<string, Permit> = new Map();
@@ -89,6 +90,7 @@ export class StartGuards {
   configure(config: ClusterConfig): void {
     if (!hasSystemd()) return;
     this.#resources = guardedResourcesOf(config, this.self);
+    this.#ids = new Set(this.#resources.map(({ id }) => id));
     const units = new Set(this.#resources.map(({ unit }) => unit));
     this.#otherUnits = config.resources.filter(({ agent }) => agent.class === "systemd")
       .flatMap((resource) => unitOfResource(resource) ?? [])
@@ -112,7 +114,7 @@ export class StartGuards {
   async prepare({ resource, action }: ResourceAgentOperation): Promise<void> {
     const unit = action === "start" || action === "stop" ? unitOfResource(resource) : null;
     if (unit === null) return;
-    this.review();
+    if (this.#permits.get(unit) !== (action === "start" ? "granted" : "stopping")) this.review();
     // An earlier configuration may have left a guard.
     if (!this.#permits.has(unit)) setPermitFor(resource, action);
     if (action === "stop") return;
@@ -151,7 +153,9 @@ export class StartGuards {
     before: ReadonlyMap<string, Permit>,
     assume: (control: LocalControl) => LocalControl = (control) => control,
   ): void {
-    const control = this.#resources.length === 0 ? [] : this.host.control() ?? [];
+    const isGuarded = (id: ResourceId): boolean =>
+      this.#ids.has(resourceIdWithoutInstanceNumber(id));
+    const control = this.#resources.length === 0 ? [] : this.host.control(isGuarded) ?? [];
     const byId = Map.groupBy(control.map(assume), ({ id }) => resourceIdWithoutInstanceNumber(id));
     const controlOf = ({ id }: GuardedResource): readonly LocalControl[] => byId.get(id) ?? [];
     const byUnit = Map.groupBy(this.#resources, ({ unit }) => unit);

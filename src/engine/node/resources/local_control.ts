@@ -6,7 +6,7 @@ import {
   type ResourceId,
 } from "../../../model/mod.ts";
 import type { NodeStateWithoutDcOrders } from "../../coordinator/mod.ts";
-import type { Executor, LocalResource } from "../../executor/mod.ts";
+import type { LocalResource } from "../../executor/mod.ts";
 
 export interface LocalControl extends LocalResource {
   /**
@@ -21,11 +21,11 @@ type Peer = Pick<NodeStateWithoutDcOrders, "name" | "standing" | "resources" | "
 /** @param nodes is called only under manual control, because it is expensive. */
 export function localControlOf(
   self: NodeName,
-  executor: Pick<Executor, "localResources">,
+  resources: readonly LocalResource[],
   nodes: () => readonly Peer[],
 ): readonly LocalControl[] {
   let peers: readonly Peer[] | undefined;
-  return executor.localResources().map((resource) => {
+  return resources.map((resource) => {
     if (!resource.isManual) return { ...resource, elsewhere: null };
     peers ??= nodes().filter(({ name }) => name !== self);
     const states = peers.map((peer) => stateOn(peer, resource.id));
