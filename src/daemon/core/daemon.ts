@@ -351,7 +351,11 @@ export class Daemon {
       mounts: () => this.#services.disks.unmanaged(),
       ownUnit,
       probe: (id) => probeLiveState(this.#config, id, agents),
-      report: (resource, live) => this.#driver.post({ kind: "liveState", resource, live }),
+      holdsDisk: (id) => this.#services.disks.holdsDisk(id),
+      report: (resource, live) => {
+        this.#driver.post({ kind: "liveState", resource, live });
+        this.#services.disks.scanSoon();
+      },
       warn: (problem) => this.#logger.warning(problem),
     });
     this.#driver = new Driver(engine, {

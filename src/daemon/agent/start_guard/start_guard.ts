@@ -55,6 +55,8 @@ export interface StartGuardHost {
   /** Returns the unit whose main process this daemon is, or null. */
   ownUnit(): Promise<string | null>;
   probe(id: ResourceId): Promise<LiveState>;
+  /** True if a shared disk of the resource is not free, whatever systemd shows. */
+  holdsDisk(id: ResourceId): Promise<boolean>;
   report(resource: ResourceId, live: LiveState): void;
   warn(problem: string): void;
 }
@@ -181,7 +183,10 @@ export class StartGuards {
     if (this.#units.length === 0) await this.#updated;
     const ids = new Set(this.#manual.map(({ id }) => resourceIdWithoutInstanceNumber(id)));
     const resources = this.#resources.filter(({ id }) => ids.has(id));
-    const states = await readLiveStates(resources, this.#units, show, this.host.probe);
+    const states = new Map(await readLiveStates(resources, this.#units, show, this.host.probe));
+    for (const [id, state] of states) {
+      if (state === "stopped" && await this.host.holdsDisk(id)) states.set(id, "running");
+    }
     if (isCancelled()) return Infinity;
     for (const { id, live } of this.#manual) {
       const state = states.get(resourceIdWithoutInstanceNumber(id));

@@ -59,12 +59,9 @@ export class DiskStopper {
     ledger.enter(id, purpose === undefined ? "stopping" : "stoppingInDoubt");
     watch.publish();
     const outcome = await this.#stopWithDisks(stop, run, path);
-    const taken = (): readonly LocalDisk[] => ledger.disksOf(id).filter(ledger.isTaken);
-    for (const disk of ledger.disksOf(id).filter(({ mount }) => ledger.isOwed(mount.path))) {
-      if (disk.device !== null && await isFree(disk.device.path)) ledger.noteFree(disk);
-    }
+    const isLeft = await watch.holdsDisk(id);
     const isStopped = verdictOf(stop, outcome) === "done";
-    ledger.enter(id, !isStopped ? "active" : taken().length > 0 ? "left" : "stopped");
+    ledger.enter(id, !isStopped ? "active" : isLeft ? "left" : "stopped");
     watch.publish();
     return outcome;
   }

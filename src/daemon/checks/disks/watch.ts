@@ -27,6 +27,7 @@ import { devicePathOf, readKernelMounts } from "./devices.ts";
 import { DiskLedger } from "./ledger.ts";
 import { findMounts, isNeeded, mayMount, type Survey } from "./mounts.ts";
 import { findWriteFault } from "./read_only.ts";
+import { isFree } from "./release.ts";
 import { isMounted, scanDisks } from "./scan.ts";
 import { type AskKernel, askKernelWith } from "./users/client.ts";
 import { describeUser, listOf } from "./users/format.ts";
@@ -101,6 +102,15 @@ export class DiskWatch {
       if (fault !== null) return fault;
     }
     return null;
+  }
+
+  /** Tests each disk of the resource that was in use, and is true if a shared one still is. */
+  async holdsDisk(id: ResourceId): Promise<boolean> {
+    const { ledger } = this;
+    for (const disk of ledger.disksOf(id).filter(({ mount }) => ledger.isOwed(mount.path))) {
+      if (disk.device !== null && await isFree(disk.device.path)) ledger.noteFree(disk);
+    }
+    return ledger.disksOf(id).some(ledger.isTaken);
   }
 
   /** Keeps the scans from opening a device while an agent may mount or deactivate it. */
