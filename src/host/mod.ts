@@ -20,6 +20,7 @@ export {
 } from "./facts/host.ts";
 export { walkLocally } from "./facts/path.ts";
 export { readStartCommand, type Shell } from "./facts/start_command.ts";
+export type { RequiredMount, UnitStorage } from "./facts/unit_storage.ts";
 export { isUpgradePending } from "./facts/pending_upgrade.ts";
 export { type FileToWrite, writeFileDurably, writeFilesAtomically } from "./file/durable_file.ts";
 export { matchesGlob } from "./file/glob.ts";
@@ -57,6 +58,7 @@ export {
   findUnitPortsLazily,
   openRootShell,
   readFirewalldRulesLazily,
+  readUnitStorage,
   runFirewallCmdLazily,
   runHostUtilityLazily,
 } from "./on_demand.ts";

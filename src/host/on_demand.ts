@@ -2,6 +2,7 @@
 import type * as listeners from "./net/listeners.ts";
 import type * as firewalld from "./facts/firewalld.ts";
 import type * as linkPorts from "./facts/closed_link_ports.ts";
+import type * as storage from "./facts/unit_storage.ts";
 import type * as kill from "./process/kill.ts";
 import type * as shells from "./process/root_shell.ts";
 import type * as tools from "./process/run_tool.ts";
@@ -26,3 +27,6 @@ export const findUnitPortsLazily: typeof listeners.findUnitPorts = async (...arg
 
 export const findProcessTreeLazily: typeof kill.findProcessTree = async (...args) =>
   await (await import("./process/kill.ts")).findProcessTree(...args);
+
+export const readUnitStorage: typeof storage.readUnitStorage = async (...args) =>
+  await (await import("./facts/unit_storage.ts")).readUnitStorage(...args);

@@ -75,6 +75,14 @@ export const LOAD_ZONES = "-z";
 const MYSQL = `admin=mysqladmin; command -v mariadb-admin >/dev/null && admin=mariadb-admin
 option() { my_print_defaults mysqld server mariadb mariadbd | sed -n "s/^--$1=//p" | tail -n 1; }
 `;
+/** Prints nothing if a part of the configuration is absent, because it may be on the shared disk. */
+const MYSQL_DIRECTORY = `${MYSQL}start=$(systemctl show -p ExecStart,Environment -- "$unit")
+printf '%s\\n' "$start" | sed -n 's/.*--datadir=\\(\\/[^ "]*\\).*/\\1/p' | head -n 1 | grep . && exit
+case $start in *--defaults-file=* | *--defaults-extra-file=*) exit; esac
+files="/etc/my.cnf /etc/my.cnf.d /etc/mysql"
+[ -z "$(find -L $files -type l)" ] || exit
+grep -Rh '^!include' $files | while read -r _ file; do [ -e "$file" ] || exit; done || exit
+data=$(option datadir); echo "\${data:-/var/lib/mysql}"`;
 const PG_ISREADY = `ready=$(ls /usr/pgsql-*/bin/pg_isready | tail -n 1); : \${ready:=pg_isready}\n`;
 const REDIS_CLI = `cli=redis-cli; command -v valkey-cli >/dev/null && cli=valkey-cli\n`;
 const DNSMASQ_FILES: readonly string[] = ["/etc/dnsmasq.conf", "/etc/dnsmasq.d"];
@@ -235,7 +243,7 @@ export const KNOWN_SERVICES: readonly KnownService[] = [
 printf '%s\\n' $admin --protocol=socket \${socket:+"--socket=$socket"} ping`,
       request: `${MYSQL}$admin --no-defaults --connect-timeout=5 -h "$host" -P "$port" ping`,
     },
-    directories: `${MYSQL}data=$(option datadir); echo "\${data:-/var/lib/mysql}"`,
+    directories: MYSQL_DIRECTORY,
   },
   {
     units: ["postgresql"],
@@ -249,7 +257,7 @@ printf '%s\\n' $admin --protocol=socket \${socket:+"--socket=$socket"} ping`,
       request: `${PG_ISREADY}"$ready" -h "$host" -p "$port"`,
     },
     directories: `systemctl show -p Environment "$unit" | sed -n 's/.*PGDATA=\\([^ "]*\\).*/\\1/p'
-pg_lsclusters -h | awk '{ print $6 }'`,
+pg_lsclusters -h | awk -v unit="\${unit%.service}" 'unit !~ /@/ || unit == "postgresql@" $1 "-" $2 { print $6 }'`,
     promotion: "postgresql.md",
   },
   {

@@ -116,6 +116,8 @@ interface ExclusionReasons {
   /** `command` makes the disk a resource. It is null if `holder` could not receive that change. */
   diskInUse: { resource: ResourceId; path: string; holder: NodeName; command: string | null };
   diskBusy: { resource: ResourceId; path: string; holder: NodeName; users: string | null };
+  /** `difference` includes its remedy. */
+  otherData: { node: NodeName; difference: string };
   diskMountedTwice: { path: string; nodes: readonly NodeName[] };
   failures: Retried & { resource: ResourceId; node: NodeName; count: number; threshold: number };
   /**

@@ -83,6 +83,7 @@ const FORMATTERS: {
     `the disk of ${path} stayed in use on ${holder} after ${resource} stopped` +
     `${users === null ? "" : `, by ${users}`}. Remove its users there (see fuser -vm ` +
     `${quoteShellArgument(path)}, losetup, swapon and exportfs), then run: hb cleanup ${resource}`,
+  otherData: ({ node, difference }) => `${node} would serve other data: ${difference}`,
   diskMountedTwice: ({ path, nodes }) => `${nodes.join(" and ")} have both mounted ${path}`,
   failures: ({ resource, node, count, threshold, retryAt }) =>
     `${resource} reached its migration threshold on ${node} (fail count ${count}, ` +

@@ -7,6 +7,7 @@ import type { SetupCommandOptions } from "./request.ts";
 import { getLoadedSystemdUnitOrFail } from "./services.ts";
 import {
   requireMountsOnDemand,
+  type ServiceStorage,
   type SharedDisk,
   type Sharing,
   surveyStorage,
@@ -16,8 +17,10 @@ import {
 export interface DataDoubt {
   readonly service: string;
   readonly problem: string;
-  /** False if hb has found all of the data on local disks. */
+  /** False if hb has found data on a local disk. */
   readonly mayBeShared: boolean;
+  /** The data seems meant to be shared, and `problem` has the remedy, so no option is offered. */
+  readonly needsRepair?: boolean;
   /** It requires a shared disk, so it cannot run on every node. */
   readonly hasDisk?: boolean;
 }
@@ -30,15 +33,35 @@ export interface DataLayout
   readonly disks?: readonly SharedDisk[];
 }
 
-/** Returns nothing if the data is shared, or if an option states where it lives. */
+/** Returns nothing if the data is shared, or if an option that the survey allows states where it is. */
 export function doubtsAbout(
   service: string,
-  paths: ReadonlyMap<string, Sharing>,
+  { paths, mismatch, loneMount }: Omit<ServiceStorage, "disks">,
   { data }: Pick<SetupCommandOptions, "data">,
 ): readonly DataDoubt[] {
   const [local, unknown] = [pathsWith("local", paths), pathsWith("unknown", paths)];
-  const mayBeShared = local.length === 0 || local.length < paths.size;
-  if (data === "local" || (data === "shared" && mayBeShared)) return [];
+  const mayBeShared = local.length === 0;
+  const repair = (problem: string): readonly DataDoubt[] => [
+    { service, problem, mayBeShared, needsRepair: true },
+  ];
+  if (mismatch !== undefined && (mismatch.kind === "otherData" || data !== "local")) {
+    return repair(`The nodes differ: ${mismatch.text}`);
+  }
+  if (data === "local") {
+    return paths.size === 0 || pathsWith("shared", paths).length < paths.size ? [] : repair(
+      `${service} keeps its data in ${[...paths.keys()].join(", ")}, which the nodes share. Omit ` +
+        "--local-data",
+    );
+  }
+  if (data === "shared" && mayBeShared) return [];
+  if (loneMount !== undefined && local.length > 0) {
+    const { mountPoint, node } = loneMount;
+    return repair(
+      `${service} keeps data in ${mountPoint}, which only ${node} has mounted. If that is a shared ` +
+        "disk, give it noauto in /etc/fstab on each node. Then run there systemctl edit " +
+        `${service}, and add RequiresMountsFor=${mountPoint} under [Unit]`,
+    );
+  }
   const problem = local.length > 0
     ? `${service} keeps data in ${local.join(", ")}, which the nodes do not share`
     : unknown.length > 0
@@ -82,7 +105,8 @@ export async function chooseDataLayout(
       ),
     ]);
   }
-  const { paths, disks } = await surveyStorage(service, hosts);
+  const storage = await surveyStorage(service, hosts);
+  const { paths, disks } = storage;
   const points = disks.map(({ mountPoint }) => mountPoint).join(", ");
   if (stateless && disks.length > 0) {
     abortProcedure(
@@ -103,7 +127,7 @@ export async function chooseDataLayout(
   const mayOverlap = agentMayOverlap({ class: "systemd", type: service });
   const doubts = mayOverlap
     ? []
-    : doubtsAbout(service, paths, { data }).map((one) => ({ ...one, hasDisk: disks.length > 0 }));
+    : doubtsAbout(service, storage, { data }).map((one) => ({ ...one, hasDisk: disks.length > 0 }));
   // A misspelled unit needs no option.
   if (doubts.length > 0) {
     await runAllOrAbort(hosts, (host) => getLoadedSystemdUnitOrFail(host, service));

@@ -8,8 +8,7 @@ import {
   type ClusterConfig,
   colocatedUnits,
   INFINITY,
-  isStorageAgent,
-  mountPointOf,
+  mountPointsOf,
   type ResourceConfig,
   resourcesThatMustRunOnce,
 } from "../../model/mod.ts";
@@ -19,10 +18,6 @@ import type { DiscoveredService } from "./choose_config.ts";
 import { resourceNameOf } from "./first_config.ts";
 import { retype } from "./protection.ts";
 import type { SharedDisk } from "./shared_storage.ts";
-
-export const mountPointsOf = (resources: readonly ResourceConfig[]): readonly string[] =>
-  resources.filter(({ agent }) => isStorageAgent(agent))
-    .flatMap((one) => mountPointOf(one)?.replace(/(?<=.)\/+$/, "") ?? []);
 
 /**
  * Returns the disks that have no owner yet. Aborts if an owner can run on another node.

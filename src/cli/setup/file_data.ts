@@ -1,20 +1,21 @@
 /** Applies the set-up's rules on data to the file of `hb setup --config`. */
+import { isWithin } from "../../base/mod.ts";
 import { addResourcesToGroup, composeTomlEdits, insertTomlItem } from "../../config/mod.ts";
 import {
   type ClusterConfig,
   colocatedUnits,
   isServiceAgent,
   isStorageAgent,
+  mountPointsOf,
   type ResourceConfig,
   resourcesThatMustRunOnce,
   serviceKindOf,
   unitsOf,
 } from "../../model/mod.ts";
-import { isBelow } from "../check/data_places.ts";
 import { abortProcedure, parseConfigOrAbort, unwrapOrAbort } from "../ssh/failure.ts";
 import type { RootShellHost } from "../ssh/host.ts";
 import { type DataDoubt, doubtsAbout } from "./data_layout.ts";
-import { mountPointsOf, unownedDisks } from "./disk_owners.ts";
+import { unownedDisks } from "./disk_owners.ts";
 import { diskNameOf } from "./first_config.ts";
 import type { Draft, ProtectionChoice } from "./protection.ts";
 import {
@@ -39,7 +40,7 @@ export async function draftFromFile(
     const { id, agent } = resource;
     // An agent of another class takes the place of its data from its parameters.
     const storage: ServiceStorage = agent.class === "systemd"
-      ? await surveyStorage(agent.type, hosts)
+      ? await surveyStorage(agent.type, hosts, mountPointsOf(config.resources))
       : { paths: new Map(), disks: [] };
     const remedy = (owner: ResourceConfig): string =>
       `In the file, put ${owner.id} and then ${id} into one group`;
@@ -83,11 +84,11 @@ function withDisks(
 
 function doubtsAboutResource(
   { id, agent, stateless }: ResourceConfig,
-  { paths }: ServiceStorage,
+  storage: ServiceStorage,
   config: ClusterConfig,
   choice: ProtectionChoice,
 ): readonly DataDoubt[] {
-  const service = agent.type;
+  const [service, { paths }] = [agent.type, storage];
   if (stateless && serviceKindOf(service) === "data" && choice.data !== "local") {
     const problem = `${id} stores data, but has stateless = true`;
     return [{ service, problem, mayBeShared: false }];
@@ -99,14 +100,15 @@ function doubtsAboutResource(
     ...colocatedUnits(config, [id], "dependents"),
   ].flatMap(({ members }) => members);
   if (!together.some((one) => isStorageAgent(one.agent))) {
-    return doubtsAbout(service, paths, choice);
+    return doubtsAbout(service, storage, choice);
   }
   // The file provides storage. hb objects only to data that it finds elsewhere.
   const points = mountPointsOf(together);
-  const isProvided = (path: string): boolean => points.some((point) => isBelow(path, point));
+  const isProvided = (path: string): boolean => points.some((point) => isWithin(path, point));
   const sharings = [...paths].map(([path, sharing]): [string, Sharing] => [
     path,
     isProvided(path) ? "shared" : sharing === "local" && points.length === 0 ? "unknown" : sharing,
   ]);
-  return paths.size === 0 ? [] : doubtsAbout(service, new Map(sharings), choice);
+  if (paths.size === 0 && storage.mismatch === undefined) return [];
+  return doubtsAbout(service, { ...storage, paths: new Map(sharings) }, choice);
 }

@@ -107,6 +107,8 @@ export function protect(
     "With --fencing off, hb takes over after a timeout. In a network partition, both nodes then " +
     "run the service, and clients lose writes.",
   ] as const;
+  const repairs = doubts.filter(({ needsRepair }) => needsRepair);
+  if (repairs.length > 0) abortProcedure(repairs.map(({ problem }) => `${problem}.`).join("\n"));
   if (doubts.length > 0) {
     const withData = (flag: string): string => {
       const data = flag === "local-data" ? "local" : undefined;

@@ -4,7 +4,8 @@
  * A *shared disk* has an ordinary file system, which only one node may mount. systemd mounts it for
  * a unit that requires it, but never unmounts it, so it must be a resource of its own.
  */
-import { readUnitStorage, type RequiredMount, type UnitStorage } from "../check/data_places.ts";
+import { readUnitStorage, type RequiredMount, type UnitStorage } from "../../host/mod.ts";
+import { type DataMismatch, findDataMismatch, REQUIRED_MOUNT } from "../../model/mod.ts";
 import { runAllOrAbort } from "../ssh/failure.ts";
 import type { RootShellHost } from "../ssh/host.ts";
 
@@ -20,17 +21,55 @@ export interface ServiceStorage {
   /** The directories of the data. Empty if hb cannot find them. */
   readonly paths: ReadonlyMap<string, Sharing>;
   readonly disks: readonly SharedDisk[];
+  /** A proven difference between two nodes, as their daemons would report it. */
+  readonly mismatch?: DataMismatch;
+  /** A mount that holds the data on one node only, and that the unit does not require. */
+  readonly loneMount?: { readonly mountPoint: string; readonly node: string };
 }
 
+/** @param managed the mount points that the configuration provides. */
 export async function surveyStorage(
   unit: string,
   hosts: readonly RootShellHost[],
+  managed: readonly string[] = [],
 ): Promise<ServiceStorage> {
-  const survey = async (): Promise<ServiceStorage> =>
-    compare(await runAllOrAbort(hosts, (host) => readUnitStorage(unit, host.runUtility)), hosts);
+  const survey = async (): Promise<ServiceStorage> => {
+    const nodes = await runAllOrAbort(hosts, async (host) => ({
+      ...await readUnitStorage(unit, host.runUtility, { managed, readsDevices: true }),
+      node: host.name,
+    }));
+    const mismatch = findMismatch(unit, nodes);
+    return { ...compare(nodes, hosts), mismatch, loneMount: findLoneMount(nodes, managed) };
+  };
   const first = await survey();
   // The active node may have written the superblock between the nodes' readings.
   return [...first.paths.values()].includes("unknown") ? await survey() : first;
+}
+
+interface NodeStorage extends UnitStorage {
+  readonly node: string;
+}
+
+function findMismatch(unit: string, nodes: readonly NodeStorage[]): DataMismatch | undefined {
+  const sides = nodes.flatMap(({ survey, node }) => survey ? { ...survey, node } : []);
+  const all = sides.flatMap((one) =>
+    sides.flatMap((other) => findDataMismatch(unit, one, other) ?? [])
+  );
+  return all.find(({ kind }) => kind === "otherData") ?? all.find(({ kind }) => kind === "owner");
+}
+
+/** The hosts may differ in these partitions. */
+const OF_HOST = /^\/(var|home|usr|opt)?$/;
+
+function findLoneMount(
+  nodes: readonly NodeStorage[],
+  managed: readonly string[],
+): ServiceStorage["loneMount"] {
+  const all = nodes.flatMap(({ places, node }) => places.map((place) => ({ ...place, node })));
+  return all.find(({ storage, mountPoint, node }) =>
+    storage === "local" && !OF_HOST.test(mountPoint) && !managed.includes(mountPoint) &&
+    all.every((other) => other.node === node || other.mountPoint !== mountPoint)
+  );
 }
 
 function compare(nodes: readonly UnitStorage[], hosts: readonly RootShellHost[]): ServiceStorage {
@@ -47,9 +86,17 @@ function compare(nodes: readonly UnitStorage[], hosts: readonly RootShellHost[])
   const required = new Map(
     nodes.flatMap(({ mounts }) => mounts).map(({ mountPoint, unit }) => [mountPoint, unit]),
   );
+  const known = nodes.flatMap(({ places }) => places);
+  // A path in a unit may name only a part of the data, so it can only disprove the sharing.
+  const onOwnDisks = nodes.flatMap(({ survey }) => survey?.paths ?? []).filter((one) =>
+    one.setting !== REQUIRED_MOUNT && one.storage === "disk" &&
+    new Set(mountsOn(one.mountPoint).flatMap((mount) => mount?.uuid ?? [])).size > 1
+  );
   return {
     paths: new Map(
-      nodes.flatMap(({ places }) => places).map(({ path }) => [path, sharingOfPath(path)]),
+      known.length > 0
+        ? known.map(({ path }) => [path, sharingOfPath(path)])
+        : onOwnDisks.map(({ path }) => [path, "local"]),
     ),
     disks: [...required].filter(([point]) => sharingOf(mountsOn(point)) !== "local")
       .map(([mountPoint, unit]) => ({

@@ -130,6 +130,7 @@ export class DaemonBackgroundServices {
       },
       () => requirementsOf(this.config, self),
       (isRequested) => this.disks.verify(isRequested),
+      () => this.config,
     );
     this.disks = new DiskWatch(
       self,

@@ -73,6 +73,9 @@ function remedyFor(objection: ClusterDecisionReason): string | null {
     case "failures":
     case "cannotRun":
       return cleanupRemedy(objection.resource, objection.node);
+    case "otherData":
+      // The reason names the repair.
+      return "hb compares the nodes again within a minute";
     case "standing": {
       const { node, standing } = objection;
       if (standing === "standby") return `run: hb online ${node}`;

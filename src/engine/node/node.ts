@@ -296,6 +296,7 @@ export class Node {
         );
       case "hostObserved":
         this.#parts.observations.noteHost(input.facts);
+        this.#parts.data.noteHost(input.facts);
         return this.#observe(now);
       case "linkState":
         return this.#emit(...links.set(input.link, input.state === "up", input.why, now));
@@ -342,6 +343,23 @@ export class Node {
     const occupied = found === undefined ? observations.withdraw() : found;
     if (occupied !== null) this.#emit(...readiness.noteOccupied(occupied, excluded));
     this.#emit(...readiness.reviewTimeouts(excluded, now));
+  }
+
+  #compareData(now: Instant): void {
+    const { data, executor, guard, readiness, runtimeSettings, wall } = this.#parts;
+    const outcome = guard.run("the comparison of the data", () =>
+      data.settle({
+        config: this.#activeConfig.config,
+        settings: runtimeSettings.settings,
+        version: executor.version,
+        resources: () => executor.changesSince(0, now).resources,
+        nodes: () => this.clusterState(now).nodes,
+        seconds: Math.floor(wall.at(now) / 1000),
+      }));
+    if (!outcome) return;
+    this.#adoptSettings(outcome.settings);
+    if (outcome.needsSurvey) readiness.schedule();
+    this.#emit(...readiness.noteData(outcome.verdicts, () => this.#excludedHere(now)));
   }
 
   #load(input: EngineInput & { kind: "reconfigure" }, now: Instant): void {
@@ -539,6 +557,7 @@ export class Node {
     this.#parts.attributes.dampen(this.#activeConfig.config.nodes, now);
     this.#updateReplicas(now);
     this.#observe(now);
+    this.#compareData(now);
     this.#runResources(now);
     this.#out.push(...this.#parts.readiness.settle(this.#activeConfig.config, now));
     this.#warn(STRAYS, () => this.#parts.strays.settle());

@@ -29,6 +29,7 @@ import { Outbox } from "./messaging/outbox.ts";
 import { LocalLinkStateTracker } from "./messaging/own_links.ts";
 import { LoadThrottle } from "./load_throttle.ts";
 import { SavedStateWriteTracker } from "./persistence.ts";
+import { DataComparison } from "./readiness/data_comparison.ts";
 import { ObservationTracker } from "./readiness/observations.ts";
 import { ResourceReadinessTracker } from "./readiness/readiness.ts";
 import { ManualStarts } from "./resources/manual_starts.ts";
@@ -93,6 +94,7 @@ export function createNodeParts(init: NodeEngineOptions) {
     attributes,
     change,
     codec,
+    data: new DataComparison(self, boot),
     entries,
     executor,
     exemption,

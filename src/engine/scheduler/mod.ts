@@ -16,3 +16,4 @@ export type { Copy, Deferral, Schedule, ScorePart, Service, Step, Verdict } from
 export * from "./transition_plan.ts";
 export { parseScoreText } from "./score_text.ts";
 export { diskConflictOf, disksOn, remainingDisksOf } from "./planner/rules/disks.ts";
+export { otherDataOf } from "./planner/rules/preferences.ts";

@@ -7,7 +7,8 @@ import type { RuntimeSettingUpdater } from "./setting_kind.ts";
 import { RUNTIME_SETTING_KINDS } from "./setting_kinds.ts";
 
 /**
- * Clears the target role, managed flag and bans of every resource whose name satisfies `matches`.
+ * Clears the target role, managed flag, bans and record of served data of every resource whose name
+ * satisfies `matches`.
  *
  * Promotion bans with a custom ID are kept. DRBD sets such a ban to keep an outdated replica from
  * being promoted. The ban is needed again if a configuration rollback restores the clone.
@@ -22,6 +23,7 @@ export const clearResourceRuntimeSettings: RuntimeSettingUpdater<
   [
     ...RUNTIME_SETTING_KINDS.target.entriesIn(settings),
     ...RUNTIME_SETTING_KINDS.managed.entriesIn(settings),
+    ...RUNTIME_SETTING_KINDS.servedData.entriesIn(settings),
     ...RUNTIME_SETTING_KINDS.ban.entriesIn(settings).filter(({ names: [resource, id], value }) =>
       !value.promoted || hasDefaultBanId({ resource, id, ...value })
     ),

@@ -17,7 +17,10 @@ import {
   MAX_VALUE_OR_MESSAGE_LENGTH,
   type Millis,
   type NodeName,
+  parseJson,
   type ResourceId,
+  SERVED_DATA_SCHEMA,
+  type ServedData,
   TARGET_ROLE_SCHEMA,
   type UnitName,
   type WallTime,
@@ -321,6 +324,18 @@ export const RUNTIME_SETTING_KINDS = {
     TEXT,
     (text, clone, node) =>
       text === null ? null : `data loss is accepted to promote ${clone} on ${node}`,
+  ),
+  /** See `node/readiness/data_comparison.ts`. */
+  servedData: new RuntimeSettingDefinition<[ResourceId], ServedData>(
+    "servedData/RESOURCE",
+    {
+      write: (record) => JSON.stringify(record),
+      read: (text) => parseJson(SERVED_DATA_SCHEMA, text),
+    },
+    (text, id) => {
+      const node = parseJson(SERVED_DATA_SCHEMA, text ?? "")?.accepted;
+      return node === undefined ? null : `data loss is accepted to start ${id} on ${node}`;
+    },
   ),
   /** The node's other resources, which therefore are not new names of the exempt ones. */
   notExempt: new RuntimeSettingDefinition<[NodeName, string], string>(

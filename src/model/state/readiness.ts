@@ -26,6 +26,10 @@ export const STANDBY_READINESS_REPORT_SCHEMA = v.object({
    * that is not mounted here.
    */
   inconclusive: REASONS,
+  /** Why the node would serve other data than the active node. It bans the node. Absent if empty. */
+  otherData: v.optional(REASONS),
+  /** The resources that must not start until the node has surveyed their data. Absent if empty. */
+  unsurveyed: v.optional(v.array(brandedNameSchema<ResourceId>())),
   /**
    * A counter that this node increments to make all nodes check again whether they could start the
    * resources.

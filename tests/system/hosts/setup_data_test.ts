@@ -89,6 +89,16 @@ async function play(lab: BootedLab, deviceNumbers: string): Promise<void> {
   await expectExit(n1.hb("move", "main", "n2"), 0);
   assertEquals([await users(), await written()], ["n2 n2", "first\n"]);
 
+  console.log("a standby whose unit names a local directory gets no service");
+  const unitOnN1 = async (text: string): Promise<void> => {
+    await n1.write("/etc/systemd/system/app.service", text);
+    await n1.shell("systemctl daemon-reload");
+  };
+  await unitOnN1(UNIT.replaceAll(DATA, "/var/lib/app"));
+  await expectExit(n1.hb("move", "main", "n1"), 1, /n1 would serve other data: .*\/var\/lib\/app/);
+  await unitOnN1(UNIT);
+  await expectExit(n1.hb("cleanup"), 0);
+
   console.log("with a real device, a crash needs no administrator");
   const command = await installPowerSwitch(lab);
   await n1.shell(`set -e; hb fence add pdu command --set command=${command} --set verify=false

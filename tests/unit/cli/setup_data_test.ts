@@ -68,7 +68,7 @@ Deno.test("hb setup needs no option about the data only if every node reaches al
     [[active, host(DATA, disk("inactive", "other"))], undefined, undefined],
     [[active, host(DATA, disk("inactive", "u", "copy"))], undefined, mounted],
     [[active, host(DATA, disk("inactive", ""))], undefined, mounted],
-    [[PARTLY], undefined, plain],
+    [[PARTLY], undefined, undefined],
     [[host()], undefined, plain],
     [[NFS], plain, plain],
     [[host(DATA, "required srv.mount|nfs|inactive|boot|||filer:/a|/srv")], plain, plain],
@@ -82,12 +82,41 @@ Deno.test("hb setup needs no option about the data only if every node reaches al
   }
 });
 
+Deno.test("hb setup accepts no option that its survey contradicts, and prints the repair", async () => {
+  const ON_DISK = "setting DATA /srv/db/a";
+  const active = host(ON_DISK, disk("active"), "user 27 app");
+  const packaged = host("setting DATA /var/lib/app");
+  const differs = /The nodes differ: .* on node2\S* it is \/var\/lib\/app on a local disk/;
+  const cases = [
+    ["app --shared-data", [active, packaged], differs],
+    ["app --local-data", [active, packaged], differs],
+    ["app --shared-data", [active, host(ON_DISK, disk("inactive"), "user 28 app")], /usermod/],
+    ["app --shared-data", [active, host(ON_DISK, disk("inactive", "other"))], /do not share/],
+    ["mariadb --local-data", SHARED_DISK, /Omit --local-data/],
+    [
+      "mariadb --shared-data",
+      [host(DATA, "mounted /srv/db xfs"), LOCAL],
+      /add RequiresMountsFor=\/srv\/db under \[Unit\]\.\nNothing/,
+    ],
+  ] as const;
+  for (const [options, hosts, problem] of cases) {
+    const { config, output } = await hb(`${SETUP} ${options} --fencing manual`, hosts);
+    assertEquals(config, null, options);
+    assertMatch(output, problem);
+  }
+  const own = [active, host(ON_DISK, disk("inactive", "other"), "user 28 app")];
+  for (const hosts of [own, [PARTLY]]) {
+    assertEquals(membersOf(await hb(`${SETUP} app --local-data`, hosts)), "vip app");
+  }
+});
+
 Deno.test("only the active node may mount a shared disk", async () => {
   const boot = [host(disk("active", "u", "1", "boot")), host(disk("inactive"))];
   assertMatch((await hb(`${SETUP} nginx --fencing off`, boot)).output, /node1\S*: .*noauto/);
   assertMatch((await hb(`${SETUP} nginx --stateless`, SHARED_DISK)).output, /Omit --stateless/);
+  const required = [host(disk("active")), host(disk("inactive"))];
   for (const service of ["nginx", "app --local-data"]) {
-    assertMatch((await hb(`${SETUP} ${service}`, SHARED_DISK)).output, /No fencing: \w+-disk must/);
+    assertMatch((await hb(`${SETUP} ${service}`, required)).output, /No fencing: \w+-disk must/);
   }
   const own = host(disk("active", "u", "1", "boot"));
   for (const hosts of [[own, own], [own, host()]]) {

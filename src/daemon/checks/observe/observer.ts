@@ -126,6 +126,10 @@ export class HostObserver {
     this.#update({ disks });
   }
 
+  noteSurveys(surveys: ObservedHost["surveys"]): void {
+    this.#update({ surveys });
+  }
+
   #comparePrefixes(): void {
     const widePrefixes = findWidePrefixes(
       this.#resources,

@@ -5,6 +5,7 @@
 import { getOrInsertComputed } from "../../../base/mod.ts";
 import type { HostFacts, Requirement } from "../../../config/mod.ts";
 import {
+  type ClusterConfig,
   type Disk,
   isSyntaxTest,
   type Millis,
@@ -17,6 +18,7 @@ import {
   type ResourceReadinessProblem,
   unverifiedAfterBug,
 } from "../../../engine/node/mod.ts";
+import { DataSurveyor } from "../observe/data_survey.ts";
 import { HostObserver } from "../observe/observer.ts";
 import { scanFilesOf } from "./test_scan.ts";
 import { TestSchedule } from "./test_schedule.ts";
@@ -48,6 +50,7 @@ export class StartPrerequisiteVerifier {
   #resources: readonly ResourceConfig[] = [];
   #interfaceFindings: readonly ResourceReadinessProblem[] = [];
   readonly #observer: HostObserver;
+  readonly #surveyor = new DataSurveyor();
   readonly #schedules = new Map<string, TestSchedule>();
 
   constructor(
@@ -58,6 +61,7 @@ export class StartPrerequisiteVerifier {
     private readonly verifyDisks: (
       isRequested: boolean,
     ) => Promise<readonly ResourceReadinessProblem[]> = () => Promise.resolve([]),
+    private readonly config?: () => ClusterConfig,
   ) {
     this.#observer = new HostObserver(
       self,
@@ -96,12 +100,27 @@ export class StartPrerequisiteVerifier {
     };
     const [programs, disks] = await Promise.all([
       verifyAgentsAndRunPreflights(resources, this.host(), this.#closed.signal, runPreflight),
-      this.verifyDisks(isRequested),
+      this.#verifyStorage(resources, isRequested),
       this.#observer.refresh(resources),
     ]);
     this.#resources = resources;
     this.#interfaceFindings = this.#verifyInterfaces();
     return [...disks, ...programs, ...this.#interfaceFindings];
+  }
+
+  /** The engine also compares the disks when the surveys arrive, so those must come last. */
+  async #verifyStorage(
+    resources: readonly ResourceConfig[],
+    isRequested: boolean,
+  ): Promise<readonly ResourceReadinessProblem[]> {
+    // A witness has no resources.
+    const config = resources.length > 0 ? this.config?.() : undefined;
+    const [disks, surveys] = await Promise.all([
+      this.verifyDisks(isRequested),
+      config && this.#surveyor.survey(config, isRequested),
+    ]);
+    if (surveys) this.#observer.noteSurveys(surveys);
+    return disks;
   }
 
   scanFiles(request: number): void {

@@ -53,7 +53,7 @@ const INTERFACE = /^(iface-|openvpn|wg-quick@)/;
  * Length limits, in characters, for the messages that explain why this node could not start a
  * resource. `REASON_LIMIT` applies to each message, and `TOTAL_LIMIT` to all messages together.
  */
-const REASON_LIMIT = 400;
+export const REASON_LIMIT = 400;
 const TOTAL_LIMIT = 32 * 1024;
 
 /** A resource that provides storage or a network interface, but is not running on this node. */

@@ -14,8 +14,8 @@ import type { Executor, ExecutorEffect } from "../../executor/mod.ts";
 import type { PeerReportStore } from "../../coordinator/mod.ts";
 import type { Membership } from "../../membership/mod.ts";
 import {
-  asResourceId,
   type ClusterConfig,
+  type DataMismatch,
   type Event,
   type Instant,
   isUnitFullyActiveOnNode,
@@ -24,11 +24,14 @@ import {
   type NodeReport,
   type ResourceId,
   type StandbyReadinessReport,
+  truncateWithEllipsis,
   unitsOf,
 } from "../../../model/mod.ts";
 import type { Effect } from "../effect.ts";
+import type { DataVerdicts } from "./data_comparison.ts";
 import {
   READINESS_CHECK,
+  REASON_LIMIT,
   type ResourceReadinessProblem,
   splitFailedAndInconclusiveChecks,
   unverifiedAfterBug,
@@ -68,6 +71,7 @@ export class ResourceReadinessTracker {
   #running: Verification | null = null;
   #verified: (Result & { readonly config: ClusterConfig }) | null = null;
   #occupied: ReadonlyMap<ResourceId, string> = new Map();
+  #data: DataVerdicts = new Map();
   /** The failed resources whose preflight has timed out, and those for which that proves nothing. */
   #timedOut: readonly ResourceId[] = [];
   #excused: readonly ResourceId[] = [];
@@ -100,6 +104,7 @@ export class ResourceReadinessTracker {
 
   schedule(): void {
     this.#report ??= { state: "starting", failed: {}, inconclusive: {}, request: 0, answered: {} };
+    this.#publishBans();
     this.#isDue = true;
   }
 
@@ -195,6 +200,7 @@ export class ResourceReadinessTracker {
     this.#excused = this.#findExcused(config, now);
     this.#ownAnswered = run.request;
     this.#update({ state: "current", answered: run.answered });
+    this.#publishBans();
     return this.#publish(excluded);
   }
 
@@ -210,6 +216,36 @@ export class ResourceReadinessTracker {
     if (JSON.stringify([...occupied]) === JSON.stringify([...this.#occupied])) return [];
     this.#occupied = occupied;
     return this.#publish(excluded);
+  }
+
+  /** Records how this node's data compares with the active node's. */
+  noteData(verdicts: DataVerdicts, excluded: () => ReadonlySet<ResourceId>): readonly Event[] {
+    if (JSON.stringify([...verdicts]) === JSON.stringify([...this.#data])) return [];
+    this.#data = verdicts;
+    this.#publishBans();
+    return this.#publish(excluded);
+  }
+
+  /** A slow preflight must not delay these, so they do not wait for a verification. */
+  #publishBans(): void {
+    const otherData = this.#mismatches(({ kind }) => kind === "otherData");
+    // A verification ends after its survey, unless that has thrown.
+    const unsurveyed = [...this.#data]
+      .flatMap(([id, verdict]) => verdict === "pending" && this.#verified === null ? id : []);
+    this.#update({
+      otherData: Object.keys(otherData).length > 0 ? otherData : undefined,
+      unsurveyed: unsurveyed.length > 0 ? unsurveyed : undefined,
+    });
+  }
+
+  #mismatches(counts: (mismatch: DataMismatch) => boolean): Result["failed"] {
+    return Object.fromEntries(
+      [...this.#data].flatMap(([id, verdict]) =>
+        verdict !== "pending" && counts(verdict)
+          ? [[id, truncateWithEllipsis(verdict.text, REASON_LIMIT)]]
+          : []
+      ),
+    );
   }
 
   /** Judges the timeouts again, because the active node or its result may have changed. */
@@ -241,10 +277,11 @@ export class ResourceReadinessTracker {
       inconclusive[id] = failed[id] ?? "";
       delete failed[id];
     }
+    const compared = { ...Object.fromEntries(this.#occupied), ...this.#mismatches(() => true) };
     const result: Result = {
-      failed: { ...Object.fromEntries(this.#occupied), ...failed },
+      failed: { ...compared, ...failed, ...this.#report?.otherData },
       inconclusive: Object.fromEntries(
-        Object.entries(inconclusive).filter(([id]) => !this.#occupied.has(asResourceId(id))),
+        Object.entries(inconclusive).filter(([id]) => !Object.hasOwn(compared, id)),
       ),
     };
     const repaired = Object.keys(this.#report?.failed ?? {})

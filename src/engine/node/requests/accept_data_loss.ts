@@ -5,13 +5,17 @@ import {
   findOutdatedReplica,
   mariadbGroupOf,
   type NodeName,
+  type ResourceId,
   type RuntimeSettingsByKey,
+  type ServedData,
 } from "../../../model/mod.ts";
 import type { ActiveConfigWithRuntimeState } from "../../reconfiguration/mod.ts";
 import {
   acceptDataLoss,
   replicaRecordOf,
+  servedDataIn,
   setNodeAttributeOrUtilization,
+  setServedData,
 } from "../../settings/mod.ts";
 import type { RuntimeSettingRequestContext } from "./accept_setting.ts";
 
@@ -23,8 +27,14 @@ export function acceptDataLossRequest(
   const { self, units, settings, definitions } = view;
   const unit = units.find((one) => one.name === name);
   const addresses = mariadbGroupOf(view.config, name)?.addresses;
+  const records = [...servedDataIn(settings)]
+    .filter(([id]) => unit?.members.some((one) => one.id === id));
+  if (records.length > 0 && !addresses) return acceptOtherData(records, node, view, seconds);
   if (!unit || !(unit.clone?.meta.promotable || addresses)) {
-    return refuse(`${name} is not a promotable clone, or the group of a replicated MariaDB`);
+    return refuse(
+      `${name} is not a promotable clone, the group of a replicated MariaDB, or a service with ` +
+        "shared data",
+    );
   }
   const snapshot = view.snapshot();
   const primary = snapshot.units.find((one) => one.name === name)?.resources
@@ -51,4 +61,28 @@ export function acceptDataLossRequest(
   // The agent gives no score to a standby that it has marked as stale.
   const mark = { kind: "attribute", node, name: markName, value: null } as const;
   return setNodeAttributeOrUtilization(accepted, mark, self, seconds);
+}
+
+/** Lifts the ban of a node with other data (`readiness/data_comparison.ts`). */
+function acceptOtherData(
+  records: readonly (readonly [ResourceId, ServedData])[],
+  node: NodeName,
+  view: RuntimeSettingRequestContext & ActiveConfigWithRuntimeState,
+  seconds: number,
+): Result<RuntimeSettingsByKey, string> {
+  const { units, nodes } = view.snapshot();
+  for (const { id, on } of units.flatMap(({ resources }) => resources)) {
+    const active = on.find(({ state }) => state === "started")?.node;
+    if (active !== undefined && records.some(([one]) => one === id)) {
+      return refuse(`${id} runs on ${active}; to move its data, change and restart it there`);
+    }
+  }
+  if (nodes.find(({ name }) => name === node)?.standing !== "online") {
+    return refuse(`${node} is not online`);
+  }
+  return ok(records.reduce(
+    (all, [id, record]) =>
+      setServedData(all, id, { ...record, accepted: node }, view.self, seconds),
+    view.settings,
+  ));
 }

@@ -24,6 +24,7 @@ import {
   diskConflictOf,
   disksOn,
   fatalFlawOf,
+  otherDataOf,
   promotionScoreOf,
   type Reason,
   type Schedule,
@@ -61,13 +62,13 @@ export class Successors {
       .find((flaw) => FLAWS[flaw.kind].refuses && !present.includes(keyOf(flaw)));
   }
 
-  /** Why the node must not use a disk of the unit now. */
-  diskConflictOf({ members }: Unit, name: NodeName): string | null {
-    const node = this.#node(name);
-    const [reason] = disksOn(node, this.cluster)
+  /** Why the node must not use a disk or the data of the unit now. */
+  diskConflictOf(unit: Unit, name: NodeName): string | null {
+    const [node, { members }] = [this.#node(name), unit];
+    const [reason = otherDataOf(unit, node)] = disksOn(node, this.cluster)
       .filter(({ resource }) => members.some(({ id }) => id === resource))
       .flatMap((disk) => diskConflictOf(disk, node, this.cluster) ?? []);
-    return reason === undefined ? null : formatReasonClause(reason);
+    return reason && formatReasonClause(reason);
   }
 
   /** Why the node's replica must not become the primary now. */

@@ -22,6 +22,9 @@ const everything = (key: Key): Row => ({ ...targets(key), failback: key });
 
 const namesIn = (record: object = {}): string => Object.keys(record).join();
 
+const dataKeyOf = (readiness: Node["readiness"]): string =>
+  JSON.stringify([readiness?.otherData, readiness?.unsurveyed]);
+
 const NODE: Readonly<Record<keyof Node, Row>> = {
   name: targets((node) => node.name),
   standing: everything((node) => node.standing),
@@ -33,8 +36,11 @@ const NODE: Readonly<Record<keyof Node, Row>> = {
   unfencing: targets((node) => node.unfencing),
   reach: everything((node) => node.reach),
   readiness: {
-    ...everything(({ readiness: r }) => r?.state === "starting" ? "*" : namesIn(r?.failed)),
-    forecast: ({ readiness: r }) => `${r?.state} ${namesIn(r?.failed)} ${namesIn(r?.inconclusive)}`,
+    ...everything(({ readiness: r }) =>
+      `${r?.state === "starting" ? "*" : namesIn(r?.failed)} ${dataKeyOf(r)}`
+    ),
+    forecast: ({ readiness: r }) =>
+      `${r?.state} ${namesIn(r?.failed)} ${namesIn(r?.inconclusive)} ${dataKeyOf(r)}`,
   },
   differences: everything((node) => JSON.stringify(node.differences)),
   unequalFiles: plans((node) => JSON.stringify(node.unequalFiles)),

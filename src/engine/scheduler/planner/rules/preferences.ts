@@ -1,6 +1,7 @@
 /** The bans, moves and obstacles of a running cluster that no constraint states. One rule each. */
 import {
   banAppliesToNode,
+  type ClusterDecisionReason,
   type ClusterNodeState,
   describeOutdatedReplica,
   formatClearBanCommand,
@@ -151,8 +152,24 @@ const missingPings: Rule = (unit, { nodes }) => {
     .map(({ name }) => ban(unit.name, name, why, { kind: "soft" }));
 };
 
+/** Why the node must not run any part of the unit, not even as a last resort, or null. */
+export function otherDataOf(
+  { members }: Unit,
+  { name: node, readiness }: ClusterNodeState,
+): ClusterDecisionReason | null {
+  const [difference] = members.flatMap(({ id }) => readiness?.otherData?.[id] ?? []);
+  return difference === undefined ? null : { kind: "otherData", node, difference };
+}
+
+const otherData: Rule = (unit, { nodes }) =>
+  nodes.flatMap((node) => {
+    const reason = otherDataOf(unit, node);
+    return reason ? ban(unit.name, node.name, `${node.name} has other data`, { reason }) : [];
+  });
+
 const RULES: readonly Rule[] = [
   moves,
+  otherData,
   promotionBackoffs,
   formerPrimaries,
   outdatedReplicas,
@@ -166,6 +183,7 @@ export const obstaclesOf = (input: ScheduleInput): readonly Obstacle[] => [
   ...input.units.flatMap((unit) => rejoinObstacles(unit, input.nodes)),
   ...input.units.flatMap((unit) => unprobedPrimaries(unit, input.nodes)),
   ...input.units.flatMap((unit) => awaitedSuccessors(unit, input)),
+  ...input.units.flatMap((unit) => awaitedSurveys(unit, input.nodes)),
   ...input.nodes.flatMap(({ name: node, unfencing, outdated }): Obstacle[] => [
     ...unfencing === undefined ? [] : [
       {
@@ -197,6 +215,19 @@ const awaitedSuccessors = (unit: Unit, input: ScheduleInput): readonly Obstacle[
     reason: { kind: "told", text: describeOutdatedReplica(one) },
     passing: true,
   }));
+
+/** A restarted daemon has probed its resources before it knows whether it has other data. */
+const awaitedSurveys = (unit: Unit, nodes: readonly ClusterNodeState[]): readonly Obstacle[] =>
+  nodes.filter(({ readiness }) =>
+    unit.members.some(({ id }) => readiness?.unsurveyed?.includes(id))
+  )
+    .map(({ name: node }) => ({
+      resource: unit.name,
+      node,
+      tasks: ["start"],
+      reason: { kind: "told", text: `${node} is checking where its data is` },
+      passing: true,
+    }));
 
 /** A restarted daemon reports its saved role. That keeps dependents running, but must start none. */
 const unprobedPrimaries = (

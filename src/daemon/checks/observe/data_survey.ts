@@ -1,0 +1,67 @@
+/** Surveys where each service finds its data on this host, for the comparison with the active node. */
+import { readUnitStorage } from "../../../host/facts/unit_storage.ts";
+import { runHostUtility } from "../../../host/process/run_tool.ts";
+import { bootNow } from "../../../host/system/clock.ts";
+import type { RunUtility } from "../../../host/system/utility.ts";
+import {
+  type ClusterConfig,
+  type DataSurvey,
+  isServiceAgent,
+  type Millis,
+  millisBetween,
+  mountPointsOf,
+  type ResourceId,
+  resourcesWithComparedData,
+} from "../../../model/mod.ts";
+
+const TOOL_TIMEOUT: Millis = 15_000;
+/** A start may wait for the first pass. The next pass continues with the remaining services. */
+const PASS_LIMIT: Millis = 5000;
+/** Periodic passes use at most 2 % of the time. */
+const BACKOFF = 50;
+const USUAL_PAUSE: Millis = 60_000;
+
+type Surveys = ReadonlyMap<ResourceId, DataSurvey>;
+
+export class DataSurveyor {
+  /** The oldest comes first. Null if no survey of the service has succeeded. */
+  #surveys = new Map<ResourceId, DataSurvey | null>();
+  #config: ClusterConfig | null = null;
+  #restedAt = 0;
+
+  constructor(
+    private readonly run: RunUtility = (argv, kept) => runHostUtility(argv, TOOL_TIMEOUT, kept),
+  ) {}
+
+  /** Returns null if no resource can have shared data. A failed survey keeps the last result. */
+  async survey(config: ClusterConfig, isRequested: boolean): Promise<Surveys | null> {
+    // An agent of another class has the place of its data in its parameters, which are equal.
+    const compared = resourcesWithComparedData(config)
+      .filter(({ agent }) => agent.class === "systemd" || !isServiceAgent(agent));
+    if (compared.length === 0) return null;
+    if (isRequested || config !== this.#config || bootNow() >= this.#restedAt) {
+      this.#config = config;
+      const units = new Map(
+        compared.filter(({ agent }) => isServiceAgent(agent))
+          .map(({ id, agent }) => [id, agent.type]),
+      );
+      await this.#pass(units, mountPointsOf(config.resources));
+    }
+    return new Map([...this.#surveys].flatMap(([id, survey]) => survey ? [[id, survey]] : []));
+  }
+
+  async #pass(units: ReadonlyMap<ResourceId, string>, managed: readonly string[]): Promise<void> {
+    const began = bootNow();
+    const known = new Map([...this.#surveys].filter(([id]) => units.has(id)));
+    this.#surveys = known;
+    for (const id of [...units.keys().filter((id) => !known.has(id)), ...known.keys()]) {
+      if (millisBetween(began, bootNow()) > PASS_LIMIT) break;
+      const { survey } = await readUnitStorage(units.get(id) ?? "", this.run, { managed });
+      const last = known.get(id) ?? null;
+      known.delete(id);
+      known.set(id, survey ?? last);
+    }
+    const pause = BACKOFF * Math.min(millisBetween(began, bootNow()), PASS_LIMIT);
+    this.#restedAt = pause > USUAL_PAUSE ? bootNow() + pause : 0;
+  }
+}

@@ -1,0 +1,132 @@
+# shellcheck shell=sh disable=SC2154
+# Prints the facts that unit_storage.ts parses. That file supplies $unit, $network, $account,
+# $reads_devices and the function `directories`. The arguments are the managed mount points.
+set -f
+newline='
+'
+# The mount points of storage that may be shared. An access could hang, or trigger an automount.
+stops=$newline
+for point; do stops=$stops$point$newline; done
+
+is_below_stop() {
+  above=$1
+  while [ -n "$above" ]; do
+    case $stops in *"$newline$above$newline"*) return 0 ;; esac
+    above=${above%/*}
+  done
+  return 1
+}
+
+# Like realpath -m, but it follows no link at or below a stop.
+resolve() {
+  rest=$1 walked='' links=0
+  while [ -n "$rest" ]; do
+    part=${rest%%/*}
+    case $rest in */*) rest=${rest#*/} ;; *) rest= ;; esac
+    case $part in '' | .) continue ;; ..) walked=${walked%/*} && continue ;; esac
+    walked=$walked/$part
+    if is_below_stop "$walked" || [ $links -ge 40 ] || [ ! -L "$walked" ]; then continue; fi
+    target=$(readlink -- "$walked") links=$((links + 1))
+    case $target in /*) walked= ;; *) walked=${walked%/*} ;; esac
+    rest=$target/$rest
+  done
+  resolved=${walked:-/}
+}
+
+# Prints the property $1 from the output $2 of systemctl show.
+get() { printf '%s\n' "$2" | sed -n "s/^$1=//p"; }
+
+visit() {
+  case " $seen " in *" $1 "*) return ;; esac
+  seen="$seen $1"
+  shown=$(systemctl show -p Requires,BindsTo,Wants,What,Where,Type,ActiveState \
+    -p WantedBy,RequiredBy,TriggeredBy -- "$1") || exit
+  set -- "$1" "$shown"
+  for needed in $(get '\(Requires\|BindsTo\|Wants\)' "$2" | sed 's/"//g; s/\\\\/\\/g'); do
+    case $needed in -.mount) ;; *.mount) visit "$needed" ;; esac
+  done
+  case $1 in *.mount) ;; *) return ;; esac
+  what=$(get What "$2") where=$(get Where "$2") uuid='' block='' start=demand
+  resolve "$what"
+  if ! is_below_stop "$resolved" && [ -b "$what" ]; then
+    what=$resolved
+    if [ -n "$reads_devices" ]; then
+      uuid=$(blkid -p -s UUID -o value "$what")
+      block=$(dd if="$what" iflag=direct bs=4k count=1 | cksum)
+    fi
+  fi
+  # Once mounted, a bind mount shows the device. Only its unit file has the source directory.
+  file=$(systemctl cat -- "$1")
+  if printf '%s\n' "$file" | grep -Eq '^(Options|Type)=(.*,)?r?bind(,|$)'; then
+    resolve "$(get What "$file" | tail -n 1)"
+    printf 'bind %s|%s\n' "$1" "$resolved"
+  fi
+  case $(get '\(WantedBy\|RequiredBy\)' "$2") in *-fs.target* | *multi-user.target*) start=boot ;; esac
+  [ -z "$(get TriggeredBy "$2")" ] || start=access
+  [ $start = boot ] || stops=$stops$where$newline
+  printf 'required %s|%s|%s|%s|%s|%s|%s|%s\n' "$1" "$(get Type "$2")" "$(get ActiveState "$2")" \
+    $start "$uuid" "$block" "$what" "$where"
+}
+
+# Prints the unit's settings as NAME=VALUE. A later line overrides an earlier one.
+settings() {
+  get Environment "$own" | xargs -r printf '%s\n'
+  get EnvironmentFiles "$own" | while read -r file _; do
+    resolve "$file"
+    is_below_stop "$resolved" || [ ! -f "$resolved" ] || { head -c 65536 "$resolved" && echo; }
+  done
+  echo "WorkingDirectory=$(get WorkingDirectory "$own" | tr -d '!')"
+  printf 'ExecStart=%s\n' "$(get ExecStart "$own" | sed 's/.* argv\[\]=[^ ]*//; s/ ; ignore_err.*//' | tr '\n' ' ')"
+}
+
+# Prints each absolute path as NAME PATH, unless a word beside it shows that it names no data.
+paths_in_settings() {
+  awk -F= '/^[A-Za-z_][A-Za-z0-9_]*=/ { value[$1] = substr($0, length($1) + 2) }
+  END {
+    for (name in value) {
+      count = split(value[name], words, /[ \t"\047=;]+/)
+      for (at = 1; at <= count; at++) {
+        option = at > 1 && words[at - 1] ~ /^-/ ? words[at - 1] : ""
+        if (option ~ /^(-v|--volume)$/) sub(/:.*/, "", words[at])
+        context = tolower(" " name " " option " " words[at] " ")
+        if (words[at] !~ /^\/[^:$]+$/ || length(words[at] name) > 200) continue
+        if (context ~ /pass|secret|token|key/) continue
+        if (context ~ /[^a-z](logs?|te?mp|cache|pid|sock|socket|lock|backups?)(dir|file)?[^a-z]/) continue
+        print name, words[at]
+      }
+    }
+  }' | sort -u | head -n 64
+}
+
+mounts=$(findmnt -rn -o TARGET,FSTYPE) || exit
+remote=$(printf '%s\n' "$mounts" | grep -E " ($network)\$")
+stops=$stops$(printf '%s\n' "$remote" | sed 's/ [^ ]*$//; s/\\x20/ /g')$newline
+
+own=$(systemctl show -p LoadState,ActiveState,InvocationID,ConsistsOf,User,DynamicUser \
+  -p Environment,EnvironmentFiles,WorkingDirectory,ExecStart -- "$unit") || exit
+[ "$(get LoadState "$own")" = loaded ] || exit 0
+seen=''
+found=$(
+  for member in "$unit" $(get ConsistsOf "$own"); do visit "$member"; done
+  # A standby would see only the defaults if the configuration is on shared storage too.
+  case $stops in *"$newline/etc/"*) directories() { :; } ;; esac
+  (set +f && directories) | grep '^/' | head -n 256 | while read -r path; do
+    resolve "$path" && printf 'data %s\n' "$resolved"
+  done
+  settings | paths_in_settings | while read -r name path; do
+    resolve "$path" && printf 'setting %s %s\n' "$name" "$resolved"
+  done
+) || exit
+printf '%s\n' "$found"
+# A container host has thousands of mounts, but only those above a path matter.
+printf '%s\n' "$mounts" | NAMED="/ $found" awk '{ point = $1; gsub(/\\x20/, " ", point) }
+  index(ENVIRON["NAMED"], point) { print "mounted", $0 }'
+findmnt --fstab -rn -O nonoauto -o TARGET | sed 's/^/boot /'
+
+[ "$(get ActiveState "$own")" != active ] || echo "run $(get InvocationID "$own")"
+user=$(get User "$own")
+user=${user:-$account}
+if [ -n "$user" ] && [ "$(get DynamicUser "$own")" != yes ] && uid=$(id -u -- "$user"); then
+  echo "user $uid $user"
+fi
+exit 0
