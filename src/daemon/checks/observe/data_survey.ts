@@ -17,36 +17,26 @@ import {
 const TOOL_TIMEOUT: Millis = 15_000;
 /** A start may wait for the first pass. The next pass continues with the remaining services. */
 const PASS_LIMIT: Millis = 5000;
-/** Periodic passes use at most 2 % of the time. */
-const BACKOFF = 50;
-const USUAL_PAUSE: Millis = 60_000;
+
+const run: RunUtility = (argv, keptBytes) => runHostUtility(argv, TOOL_TIMEOUT, keptBytes);
 
 type Surveys = ReadonlyMap<ResourceId, DataSurvey>;
 
 export class DataSurveyor {
   /** The oldest comes first. Null if no survey of the service has succeeded. */
   #surveys = new Map<ResourceId, DataSurvey | null>();
-  #config: ClusterConfig | null = null;
-  #restedAt = 0;
-
-  constructor(
-    private readonly run: RunUtility = (argv, kept) => runHostUtility(argv, TOOL_TIMEOUT, kept),
-  ) {}
 
   /** Returns null if no resource can have shared data. A failed survey keeps the last result. */
-  async survey(config: ClusterConfig, isRequested: boolean): Promise<Surveys | null> {
+  async survey(config: ClusterConfig): Promise<Surveys | null> {
     // An agent of another class has the place of its data in its parameters, which are equal.
     const compared = resourcesWithComparedData(config)
       .filter(({ agent }) => agent.class === "systemd" || !isServiceAgent(agent));
     if (compared.length === 0) return null;
-    if (isRequested || config !== this.#config || bootNow() >= this.#restedAt) {
-      this.#config = config;
-      const units = new Map(
-        compared.filter(({ agent }) => isServiceAgent(agent))
-          .map(({ id, agent }) => [id, agent.type]),
-      );
-      await this.#pass(units, mountPointsOf(config.resources));
-    }
+    const units = new Map(
+      compared.filter(({ agent }) => isServiceAgent(agent))
+        .map(({ id, agent }) => [id, agent.type]),
+    );
+    await this.#pass(units, mountPointsOf(config.resources));
     return new Map([...this.#surveys].flatMap(([id, survey]) => survey ? [[id, survey]] : []));
   }
 
@@ -56,12 +46,10 @@ export class DataSurveyor {
     this.#surveys = known;
     for (const id of [...units.keys().filter((id) => !known.has(id)), ...known.keys()]) {
       if (millisBetween(began, bootNow()) > PASS_LIMIT) break;
-      const { survey } = await readUnitStorage(units.get(id) ?? "", this.run, { managed });
+      const { survey } = await readUnitStorage(units.get(id) ?? "", run, { managed });
       const last = known.get(id) ?? null;
       known.delete(id);
       known.set(id, survey ?? last);
     }
-    const pause = BACKOFF * Math.min(millisBetween(began, bootNow()), PASS_LIMIT);
-    this.#restedAt = pause > USUAL_PAUSE ? bootNow() + pause : 0;
   }
 }

@@ -117,7 +117,7 @@ export class StartPrerequisiteVerifier {
     const config = resources.length > 0 ? this.config?.() : undefined;
     const [disks, surveys] = await Promise.all([
       this.verifyDisks(isRequested),
-      config && this.#surveyor.survey(config, isRequested),
+      config && this.#surveyor.survey(config),
     ]);
     if (surveys) this.#observer.noteSurveys(surveys);
     return disks;
