@@ -16,7 +16,7 @@ jobs:
           node-version: 26
       - name: Allow the demo's unprivileged user namespaces
         run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
-      - run: npx -y -- deno@2.9.10 task demo
-      - run: npx -y -- deno@2.9.10 task test
-      - run: npx -y -- deno@2.9.10 task build --runtime=official
+      - run: npx -y -- deno@2.9.11 task demo
+      - run: npx -y -- deno@2.9.11 task test
+      - run: npx -y -- deno@2.9.11 task build --runtime=official
       - run: dist/hb demo

@@ -10,7 +10,7 @@ export const licensesPathOf = (executable: string): string => `${executable}.lic
 const stored = (name: string): Uint8Array => Deno.readFileSync(new URL(name, import.meta.url));
 const decode = (bytes: Uint8Array): string => new TextDecoder().decode(bytes);
 
-const DENO = { file: "deno.txt", source: "the file LICENSE of the npm package deno 2.9.10" };
+const DENO = { file: "deno.txt", source: "the file LICENSE of the npm package deno 2.9.11" };
 
 /** The texts for the npm packages that contain no license file. */
 const ABSENT: Readonly<Record<string, typeof DENO>> = {
