@@ -197,20 +197,19 @@ export const webGroupCib = (
   properties: Readonly<Record<string, string>>,
   members: string,
   defaults: Readonly<Record<string, string>>,
-): string =>
-  `<cib crm_feature_set="3.16.1" validate-with="pacemaker-3.7" epoch="1" num_updates="0" admin_epoch="1">
+): string => `<cib crm_feature_set="3.16.1" validate-with="pacemaker-3.7" epoch="1" num_updates="0" admin_epoch="1">
 <configuration>
 <crm_config><cluster_property_set id="options">${
-    nvpairs("options", properties)
-  }</cluster_property_set></crm_config>
+  nvpairs("options", properties)
+}</cluster_property_set></crm_config>
 <nodes/>
 <resources><group id="web">
 ${members}
 </group></resources>
 <constraints/>
 <rsc_defaults><meta_attributes id="defaults">${
-    nvpairs("defaults", defaults)
-  }</meta_attributes></rsc_defaults>
+  nvpairs("defaults", defaults)
+}</meta_attributes></rsc_defaults>
 </configuration>
 <status/>
 </cib>

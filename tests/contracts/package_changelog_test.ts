@@ -24,9 +24,9 @@ Deno.test("the changelog skips an empty section, stays in order, and needs the r
       { version, date },
     ) => [version, date.getUTCDate()]);
   assertEquals(days(`## Unreleased\n\n${RELEASE}`, NOW), [["0.1.0-2", 24]]);
-  assertEquals(days(`## Unreleased\n\nNews.\n\n${RELEASE}`, new Date(0)), [["0.1.0-2", 24], [
-    "0.1.0-1",
-    24,
-  ]]);
+  assertEquals(days(`## Unreleased\n\nNews.\n\n${RELEASE}`, new Date(0)), [
+    ["0.1.0-2", 24],
+    ["0.1.0-1", 24],
+  ]);
   assertThrows(() => days("## 0.1.0\n\nNews.\n", NOW), Error, '"## 0.1.0"');
 });

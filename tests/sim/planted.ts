@@ -161,10 +161,10 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   {
     bug: "a change based on an outdated cluster.toml is accepted",
     file: "src/engine/reconfiguration/change_requests.ts",
-    guards: [["base !== this.loaded.saved.hash || ", ""], [
-      ": [base, hash];",
-      ": [this.loaded.saved.hash, hash];",
-    ]],
+    guards: [
+      ["base !== this.loaded.saved.hash || ", ""],
+      [": [base, hash];", ": [this.loaded.saved.hash, hash];"],
+    ],
     focus: "transactions",
     seed: 3,
   },

@@ -9,7 +9,7 @@ const IS_MET: Readonly<Record<Need, () => boolean | Promise<boolean>>> = {
   "root": () => Deno.uid() === 0,
   "git history": async () =>
     (await runCommand(["git", "-C", ROOT, "rev-parse", "--is-shallow-repository"])).output ===
-      "false\n",
+    "false\n",
   "micromamba": async () => (await runCommand(["micromamba", "--version"])).code === 0,
   "promtool": async () => (await runCommand(["promtool", "--version"])).code === 0,
 };

@@ -120,9 +120,11 @@ export const constraintListCommand: Command = {
     ]);
     if (given.flags.has("json")) io.print(jsonLines({ constraints }));
     else if (rows.length === 0) io.print("No constraints are configured");
-    else {io.print(
+    else {
+      io.print(
         formatAlignedTable([["NAME", "KIND", "SETTINGS"], ...rows]).map((line) => line.trim()),
-      );}
+      );
+    }
     return ExitCode.done;
   },
 };

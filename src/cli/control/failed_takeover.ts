@@ -71,9 +71,8 @@ export function findFailedTakeover(
     const isUnproven = previous?.mayRecover && previous.unit === unit.name &&
       reports.some(({ check }) => check?.state === "failing" || check?.state === "pending");
     if (isUnproven) return previous;
-    const isBroken = unit.clone === null && !earlier.some(({ check }) =>
-      check?.state === "failing"
-    ) &&
+    const isBroken = unit.clone === null &&
+      !earlier.some(({ check }) => check?.state === "failing") &&
       reports.some(({ check }) => check?.state === "failing" && allowsReaction(check, "move"));
     const text = isBroken && describeFirstHealthCheckInState("failing", [unit.name], document);
     return text ? { kind: "failed", unit: unit.name, text, mayRecover: true } : [];

@@ -21,10 +21,10 @@ export const reloadCommand: Command = {
     "The resource must be running on this node. With --if-running, the command also succeeds\n" +
     "if it is not, so that one hook works on every node.\n\n" +
     "To make hb itself reload cluster.toml, run: systemctl reload hb",
-  examples: [{ args: "nginx", purpose: "Make nginx reload its configuration files" }, {
-    args: "nginx --if-running",
-    purpose: "Reload nginx from a certificate hook on any node",
-  }],
+  examples: [
+    { args: "nginx", purpose: "Make nginx reload its configuration files" },
+    { args: "nginx --if-running", purpose: "Reload nginx from a certificate hook on any node" },
+  ],
   options: [
     { name: "if-running", help: "Succeed if the resource is stopped on this node" },
     CONTROL_SOCKET_OPTION,

@@ -241,11 +241,10 @@ function sparedInstances(
   type Report = ResourceOperand["resources"][number]["on"][number];
   const stopOf = ({ history }: Report) => history.findLast(({ action }) => action === "stop")?.wall;
   return resources.flatMap(({ id, on }) => {
-    const ran = old.resources.find((one) =>
-      one.id === id
-    )?.on.filter(({ node, state }) =>
-      state === "started" && snapshot.nodes.some((one) => one.name === node && isNodeUp(one))
-    ) ?? [];
+    const ran =
+      old.resources.find((one) => one.id === id)?.on.filter(({ node, state }) =>
+        state === "started" && snapshot.nodes.some((one) => one.name === node && isNodeUp(one))
+      ) ?? [];
     const spared = ran.filter((before) =>
       on.some((now) =>
         now.node === before.node && now.state === "started" && now.busy === null &&

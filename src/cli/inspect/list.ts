@@ -37,9 +37,11 @@ const listCommand = <Row extends Readonly<Record<string, Cell>>>(
     const cells = rows.map((row) => Object.keys(columns).map((field) => cellText(row[field])));
     if (given.flags.has("json")) io.print(jsonOf(rows));
     else if (rows.length === 0) io.print(`No ${noun}s are configured`);
-    else {io.print(
+    else {
+      io.print(
         formatAlignedTable([Object.values(columns), ...cells]).map((line) => line.trim()),
-      );}
+      );
+    }
     return ExitCode.done;
   },
 });

@@ -60,9 +60,11 @@ export const whyCommand: Command = {
       io.printError(
         `No failure or move${isGroup ? ` of ${typed}` : ""} is recorded on ${joinWithAnd(nodes)}`,
       );
-    } else {io.print(
+    } else {
+      io.print(
         given.flags.has("json") ? jsonLines(narrative) : narrativeLines(narrative, nodes),
-      );}
+      );
+    }
     if (!given.flags.has("json")) {
       const now = io.wallClock() * 1000;
       const until = typed === undefined ? Infinity : narrative?.to ?? Infinity;

@@ -26,24 +26,20 @@ const FILES: Readonly<Record<string, readonly CommandLine[]>> = {
     ["chronyc", "tracking"],
     ["uptime"],
   ],
-  "selinux.txt": [["getenforce"], [
-    "ls",
-    "-lZ",
-    "/usr/local/bin/hb",
-    "/usr/bin/hb",
-    "/etc/hb",
-    "/var/lib/hb",
-  ], [
-    "sh",
-    "-c",
-    // The other records of a denial contain the program's arguments.
-    "ausearch --input-logs --raw -m avc,user_avc -ts week-ago | grep 'type=[A-Z_]*AVC '",
-  ]],
-  "unit.txt": [["systemctl", "status", "hb", "--no-pager", "--lines=0"], [
-    "systemctl",
-    "cat",
-    "hb",
-  ]],
+  "selinux.txt": [
+    ["getenforce"],
+    ["ls", "-lZ", "/usr/local/bin/hb", "/usr/bin/hb", "/etc/hb", "/var/lib/hb"],
+    [
+      "sh",
+      "-c",
+      // The other records of a denial contain the program's arguments.
+      "ausearch --input-logs --raw -m avc,user_avc -ts week-ago | grep 'type=[A-Z_]*AVC '",
+    ],
+  ],
+  "unit.txt": [
+    ["systemctl", "status", "hb", "--no-pager", "--lines=0"],
+    ["systemctl", "cat", "hb"],
+  ],
   "journal.txt": [
     ["journalctl", "--unit=hb", "--lines=5000", "--no-pager", "--output=short-iso-precise"],
   ],

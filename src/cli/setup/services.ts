@@ -126,8 +126,9 @@ export async function planRemainingHandovers(
   return handovers;
 }
 
-const stopDropIn = (setting: string): string =>
-  `# Written by hb setup. A graceful stop would refuse new clients until the last download has ended.
+const stopDropIn = (
+  setting: string,
+): string => `# Written by hb setup. A graceful stop would refuse new clients until the last download has ended.
 [Service]
 ${setting}
 `;

@@ -67,22 +67,23 @@ export const replaceResourcesInConstraints =
   (names: readonly string[], target: string): ConfigTextTransform => (text) =>
     redirect(listConfigObjects(text), names, target)(text);
 
-const withClone = (
-  name: string,
-  edit: (
-    clone: ConfigObject,
-    child: ConfigObject,
-    objects: readonly ConfigObject[],
-  ) => ConfigTextTransform,
-): ConfigTextTransform =>
-(text) => {
-  const objects = listConfigObjects(text);
-  const cloneName = objects.find(({ table }) => table.of === name)?.name ?? name;
-  const clone = findConfigObject(objects, cloneName, ["clone"]);
-  if (!clone.ok) return clone;
-  const child = findConfigObject(objects, String(clone.value.table.of), ["resource", "group"]);
-  return child.ok ? edit(clone.value, child.value, objects)(text) : child;
-};
+const withClone =
+  (
+    name: string,
+    edit: (
+      clone: ConfigObject,
+      child: ConfigObject,
+      objects: readonly ConfigObject[],
+    ) => ConfigTextTransform,
+  ): ConfigTextTransform =>
+  (text) => {
+    const objects = listConfigObjects(text);
+    const cloneName = objects.find(({ table }) => table.of === name)?.name ?? name;
+    const clone = findConfigObject(objects, cloneName, ["clone"]);
+    if (!clone.ok) return clone;
+    const child = findConfigObject(objects, String(clone.value.table.of), ["resource", "group"]);
+    return child.ok ? edit(clone.value, child.value, objects)(text) : child;
+  };
 
 const movePrefer = (
   { path, table: { prefer } }: ConfigObject,

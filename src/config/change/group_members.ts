@@ -23,45 +23,46 @@ interface Position {
  * Adds resources to a group, which is created if necessary. The resources leave their previous
  * group or position.
  */
-export const addResourcesToGroup = (
-  group: string,
-  members: readonly string[],
-  { before, after }: Position = {},
-): ConfigTextTransform =>
-(text) => {
-  const objects = listConfigObjects(text);
-  const unknown = members.map((name) => findConfigObject(objects, name, ["resource"])).find((
-    found,
-  ) => !found.ok);
-  if (unknown !== undefined) return unknown;
-  const groups = objects.filter(({ kind }) => kind === "group");
-  const target = groups.find(({ name }) => name === group);
-  const others = (target ? memberNamesOfGroupOrClone(target) : []).filter((name) =>
-    !members.includes(name)
-  );
-  const neighbour = before ?? after;
-  if (neighbour !== undefined && !others.includes(neighbour)) {
-    return refuse(`${neighbour} is not another member of group ${group}`);
-  }
-  const index = neighbour === undefined
-    ? others.length
-    : others.indexOf(neighbour) + (before === undefined ? 1 : 0);
-  return composeTomlEdits([
-    ...groups.filter((each) => each !== target).flatMap((each) => {
-      const leaving = memberNamesOfGroupOrClone(each).filter((name) => members.includes(name));
-      return leaving.length === 0 ? [] : [removeResourcesFromGroup(each.name, leaving)];
-    }),
-    ...target === undefined ? [addConfigObject("group", { name: group, members })] : [
-      // Remove the moved members from the list first. This preserves the TOML comments of the
-      // members that stay.
-      ...memberNamesOfGroupOrClone(target).join() ===
-          others.toSpliced(index, 0, ...members).join()
-        ? []
-        : [dropMembers(group, members)],
-      setTomlValue(["group", group, "members"], others.toSpliced(index, 0, ...members)),
-    ],
-  ])(text);
-};
+export const addResourcesToGroup =
+  (
+    group: string,
+    members: readonly string[],
+    { before, after }: Position = {},
+  ): ConfigTextTransform =>
+  (text) => {
+    const objects = listConfigObjects(text);
+    const unknown = members.map((name) => findConfigObject(objects, name, ["resource"])).find((
+      found,
+    ) => !found.ok);
+    if (unknown !== undefined) return unknown;
+    const groups = objects.filter(({ kind }) => kind === "group");
+    const target = groups.find(({ name }) => name === group);
+    const others = (target ? memberNamesOfGroupOrClone(target) : []).filter((name) =>
+      !members.includes(name)
+    );
+    const neighbour = before ?? after;
+    if (neighbour !== undefined && !others.includes(neighbour)) {
+      return refuse(`${neighbour} is not another member of group ${group}`);
+    }
+    const index = neighbour === undefined
+      ? others.length
+      : others.indexOf(neighbour) + (before === undefined ? 1 : 0);
+    return composeTomlEdits([
+      ...groups.filter((each) => each !== target).flatMap((each) => {
+        const leaving = memberNamesOfGroupOrClone(each).filter((name) => members.includes(name));
+        return leaving.length === 0 ? [] : [removeResourcesFromGroup(each.name, leaving)];
+      }),
+      ...target === undefined ? [addConfigObject("group", { name: group, members })] : [
+        // Remove the moved members from the list first. This preserves the TOML comments of the
+        // members that stay.
+        ...memberNamesOfGroupOrClone(target).join() ===
+            others.toSpliced(index, 0, ...members).join()
+          ? []
+          : [dropMembers(group, members)],
+        setTomlValue(["group", group, "members"], others.toSpliced(index, 0, ...members)),
+      ],
+    ])(text);
+  };
 
 const dropMembers = (group: string, members: readonly string[]): ConfigTextTransform =>
   removeTomlItems(["group", group, "members"], (name) => members.includes(String(name)));

@@ -23,16 +23,17 @@ export interface NodeLinkAddress {
  * Applies `edit` to every table of a kind, from last to first, so that a removal does not shift the
  * remaining indices.
  */
-const editTables = (
-  kind: string,
-  edit: (table: TomlTable, path: readonly [string, number]) => ConfigTextTransform,
-) =>
-(text: string): ReturnType<ConfigTextTransform> =>
-  composeTomlEdits(
-    readTomlTables(text, [kind]).map((table, at) => edit(table, [kind, at])).reverse(),
-  )(
-    text,
-  );
+const editTables =
+  (
+    kind: string,
+    edit: (table: TomlTable, path: readonly [string, number]) => ConfigTextTransform,
+  ) =>
+  (text: string): ReturnType<ConfigTextTransform> =>
+    composeTomlEdits(
+      readTomlTables(text, [kind]).map((table, at) => edit(table, [kind, at])).reverse(),
+    )(
+      text,
+    );
 
 const nodeNames = (text: string): readonly string[] =>
   readTomlTables(text, ["node"]).map(({ name }) => String(name));
@@ -41,45 +42,46 @@ const nodeNames = (text: string): readonly string[] =>
  * Adds a [[node]] to cluster.toml, and updates the links and fence devices for it.
  * @param ends the new node's interface and address on each link; null if the link omits it.
  */
-export const addNodeToConfig = (
-  name: string,
-  witness: boolean,
-  ends: readonly (NodeLinkAddress | null)[],
-): ConfigTextTransform =>
-(text) =>
-  composeTomlEdits([
-    insertTomlItem(["node"], witness ? { name, witness } : { name }),
-    // A fence device's `from` key lists the nodes that may use it. If it lists all nodes except the
-    // device's target, add the new node too.
-    editTables("fence", ({ nodes, from }, path) => {
-      const banned = nodeNames(text).filter((node) => !namesIn(from).includes(node));
-      const avoidsTarget = banned.length === 1 && namesIn(nodes).join() === banned.join();
-      return from !== undefined && avoidsTarget && !witness
-        ? insertTomlItem([...path, "from"], name)
-        : ok;
-    }),
-    editTables("link", ({ kind, device, nodes, interface: usual }, path) => {
-      if (device !== undefined) {
-        // A serial link's single `device` key is valid only in a two-node cluster. Replace it
-        // with a `devices` table that gives the same device for each existing node.
-        const devices = Object.fromEntries(nodeNames(text).map((node) => [node, device]));
+export const addNodeToConfig =
+  (
+    name: string,
+    witness: boolean,
+    ends: readonly (NodeLinkAddress | null)[],
+  ): ConfigTextTransform =>
+  (text) =>
+    composeTomlEdits([
+      insertTomlItem(["node"], witness ? { name, witness } : { name }),
+      // A fence device's `from` key lists the nodes that may use it. If it lists all nodes except the
+      // device's target, add the new node too.
+      editTables("fence", ({ nodes, from }, path) => {
+        const banned = nodeNames(text).filter((node) => !namesIn(from).includes(node));
+        const avoidsTarget = banned.length === 1 && namesIn(nodes).join() === banned.join();
+        return from !== undefined && avoidsTarget && !witness
+          ? insertTomlItem([...path, "from"], name)
+          : ok;
+      }),
+      editTables("link", ({ kind, device, nodes, interface: usual }, path) => {
+        if (device !== undefined) {
+          // A serial link's single `device` key is valid only in a two-node cluster. Replace it
+          // with a `devices` table that gives the same device for each existing node.
+          const devices = Object.fromEntries(nodeNames(text).map((node) => [node, device]));
+          return composeTomlEdits([
+            setTomlValue([...path, "devices"], devices),
+            unsetTomlValue([...path, "device"]),
+          ]);
+        }
+        const end = ends[path[1]];
+        if (!end) {
+          const connectsAll = (kind === "bcast" || kind === "mcast") && nodes === undefined;
+          return connectsAll ? setTomlValue([...path, "nodes"], nodeNames(text)) : ok;
+        }
         return composeTomlEdits([
-          setTomlValue([...path, "devices"], devices),
-          unsetTomlValue([...path, "device"]),
+          kind === "ucast" ? setTomlValue([...path, "addresses", name], end.address) : ok,
+          nodes === undefined ? ok : insertTomlItem([...path, "nodes"], name),
+          usual === end.interface ? ok : setTomlValue([...path, "interfaces", name], end.interface),
         ]);
-      }
-      const end = ends[path[1]];
-      if (!end) {
-        const connectsAll = (kind === "bcast" || kind === "mcast") && nodes === undefined;
-        return connectsAll ? setTomlValue([...path, "nodes"], nodeNames(text)) : ok;
-      }
-      return composeTomlEdits([
-        kind === "ucast" ? setTomlValue([...path, "addresses", name], end.address) : ok,
-        nodes === undefined ? ok : insertTomlItem([...path, "nodes"], name),
-        usual === end.interface ? ok : setTomlValue([...path, "interfaces", name], end.interface),
-      ]);
-    }),
-  ])(text);
+      }),
+    ])(text);
 
 /** The nodes in a list, or in a table by node. */
 export const namesIn = (value: TomlValue | undefined): readonly TomlValue[] =>

@@ -60,10 +60,9 @@ export function validateHealthCheckConfigs(
         );
       }
       if (!isIpAddressAgent(agent)) continue;
-      const service = members.slice(position + 1).find((each) =>
-        !isIpAddressAgent(each.agent)
-      )?.id ??
-        config.orders.find(({ first }) => first === id || first === name)?.then;
+      const service =
+        members.slice(position + 1).find((each) => !isIpAddressAgent(each.agent))?.id ??
+          config.orders.find(({ first }) => first === id || first === name)?.then;
       if (service === undefined) continue;
       const host = healthCheckEndpoint(check)?.host ?? "";
       const testsThisNode = /^(127\.|localhost$|::1$)/.test(host) ||
@@ -71,9 +70,8 @@ export function validateHealthCheckConfigs(
       if (!testsThisNode) continue;
       const advice = `${service} starts only after this check has passed; move the check to the ` +
         "resource that serves the port";
-      const mayBeServed = members.slice(0, position).some((each) =>
-        !isIpAddressAgent(each.agent)
-      ) ||
+      const mayBeServed =
+        members.slice(0, position).some((each) => !isIpAddressAgent(each.agent)) ||
         !members.some((each) => each.id === service);
       if (mayBeServed) checking.warning(path, `The check of ${id} may never pass: ${advice}`);
       else checking.error(path, `Cannot use the check of virtual IP ${id}: ${advice}`);

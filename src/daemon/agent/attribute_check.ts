@@ -157,10 +157,10 @@ async function attempt(
   const command = ["/bin/sh", "-c", 'eval "$OCF_RESKEY_command"'];
   const env = { ...agentInvocationOf(operation, host)?.env, LC_ALL: "" };
   return {
-    result: await runHealthCheckOnce({ command, user: await userOf(operation), timeout }, {
-      env,
-      signal,
-    }),
+    result: await runHealthCheckOnce(
+      { command, user: await userOf(operation), timeout },
+      { env, signal },
+    ),
   };
 }
 

@@ -166,8 +166,7 @@ const inShell = (): string =>
   `#!/bin/sh\nexec ${shellCommand(ownCommand())} tool "\${0##*/}" "$@"\n`;
 
 /** Returns the Perl client script. `http/tool_endpoint.ts` describes its protocol. */
-const inPerl = (socket: string): string =>
-  `#!${PERL}
+const inPerl = (socket: string): string => `#!${PERL}
 use strict;
 use Socket;
 my ($name) = $0 =~ m{([^/]+)$};

@@ -157,8 +157,10 @@ const pathOf = (unit: string): string => `${UNITS}/${unit}.d/${NAME}`;
  * The description tells the reader of `systemctl status` not to start the unit manually. The choice
  * of directives follows the drop-in of Pacemaker 2.1 (lib/services/systemd.c).
  */
-const textFor = (unit: string, stopsAfterHb: boolean): string =>
-  `# Written by hb, which starts, stops and watches this unit.
+const textFor = (
+  unit: string,
+  stopsAfterHb: boolean,
+): string => `# Written by hb, which starts, stops and watches this unit.
 [Unit]
 Description=${unit.replace(/\.\w+$/, "")} (managed by hb)
 ${stopsAfterHb ? `Before=${RESOURCES_TARGET}\n` : ""}StartLimitIntervalSec=0

@@ -224,10 +224,10 @@ async function run(
   input?: string,
 ): Promise<Refusal | null> {
   const env = { ...CHILD_PROCESS_BASE_ENV, ...variables };
-  const outcome = await runProgram({ programs: [program], args, env }, {
-    timeout,
-    ...input === undefined ? {} : { input },
-  });
+  const outcome = await runProgram(
+    { programs: [program], args, env },
+    { timeout, ...input === undefined ? {} : { input } },
+  );
   const why = describeProgramFailure(outcome, `timed out after ${timeout / 1000} s`);
   const wantsRetry = "status" in outcome && outcome.status === EX_TEMPFAIL;
   return why === null ? null : { why, kind: wantsRetry ? "unclear" : "final" };

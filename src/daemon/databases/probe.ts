@@ -34,11 +34,14 @@ export const runAs = (
   args: readonly string[],
   env: Readonly<Record<string, string>> = {},
 ): Promise<RawAgentRunResult> =>
-  runProgram({
-    programs: ["/bin/sh"],
-    args: ["-c", EXEC_AS_USER_SCRIPT, "hb", "sh", "-c", shellProgram(script), "hb", ...args],
-    env: { ...ENV, USER: user, ...env },
-  }, { timeout: TIMEOUT, keptBytes: 65_536 });
+  runProgram(
+    {
+      programs: ["/bin/sh"],
+      args: ["-c", EXEC_AS_USER_SCRIPT, "hb", "sh", "-c", shellProgram(script), "hb", ...args],
+      env: { ...ENV, USER: user, ...env },
+    },
+    { timeout: TIMEOUT, keptBytes: 65_536 },
+  );
 
 /** Root looks a user up itself, because that user controls the output of `runAs`. */
 export async function idsOf(user: string): Promise<Readonly<Record<"uid" | "gid", number>> | null> {

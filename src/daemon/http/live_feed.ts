@@ -68,24 +68,27 @@ export class LiveStatusFeed {
       if (isOpen) this.#leave();
       isOpen = false;
     };
-    return new ReadableStream({
-      pull: async (controller) => {
-        if (!isOpen) this.#join();
-        isOpen = true;
-        let next = this.#after(seen);
-        while (next === null && isOpen) {
-          await this.#nextEvent.promise;
-          next = this.#after(seen);
-        }
-        if (next === null || !isOpen) return;
-        seen = next.serial;
-        controller.enqueue(next.bytes);
-        if (bootNow() < ends) return;
-        end();
-        controller.close();
+    return new ReadableStream(
+      {
+        pull: async (controller) => {
+          if (!isOpen) this.#join();
+          isOpen = true;
+          let next = this.#after(seen);
+          while (next === null && isOpen) {
+            await this.#nextEvent.promise;
+            next = this.#after(seen);
+          }
+          if (next === null || !isOpen) return;
+          seen = next.serial;
+          controller.enqueue(next.bytes);
+          if (bootNow() < ends) return;
+          end();
+          controller.close();
+        },
+        cancel: end,
       },
-      cancel: end,
-    }, { highWaterMark: 0 });
+      { highWaterMark: 0 },
+    );
   }
 
   #after(seen: number): FeedEvent | null {

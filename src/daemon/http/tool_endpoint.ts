@@ -28,18 +28,19 @@ const PATH = "/tool";
 /**
  * Wraps `handler` so that it also serves the requests to run Pacemaker's tools inside the daemon.
  */
-export const withPacemakerToolEndpoint = (
-  handler: HttpHandler,
-  document: () => StatusDocument,
-  refused: (call: RefusedPacemakerCommand) => void = () => {},
-): HttpHandler =>
-(request, caller) => {
-  if (request.method !== "POST") return handler(request, caller);
-  const { pathname, search } = new URL(request.url);
-  if (pathname === PATH) return answerTool(request, caller, handler, document, refused);
-  if (pathname === FAILED_TOOL_CALL_URL_PATH) return acceptRefusal(request, refused);
-  return handler(request, search === AGENT_CALL_QUERY_STRING ? asAgent(caller) : caller);
-};
+export const withPacemakerToolEndpoint =
+  (
+    handler: HttpHandler,
+    document: () => StatusDocument,
+    refused: (call: RefusedPacemakerCommand) => void = () => {},
+  ): HttpHandler =>
+  (request, caller) => {
+    if (request.method !== "POST") return handler(request, caller);
+    const { pathname, search } = new URL(request.url);
+    if (pathname === PATH) return answerTool(request, caller, handler, document, refused);
+    if (pathname === FAILED_TOOL_CALL_URL_PATH) return acceptRefusal(request, refused);
+    return handler(request, search === AGENT_CALL_QUERY_STRING ? asAgent(caller) : caller);
+  };
 
 /**
  * Returns the caller to record for a request that claims to come from a resource agent. Root

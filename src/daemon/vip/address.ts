@@ -94,8 +94,7 @@ export function createVipOnInterface(
   ];
   const probeFor =
     (target: IpAddress): VipOnInterface["probeDuplicate"] =>
-    async (timing, signal, counts = () =>
-      true) => {
+    async (timing, signal, counts = () => true) => {
       if (mac === null) return ok(null);
       const question = typeof target === "number"
         ? buildArpProbe(target, index, mac)

@@ -162,17 +162,21 @@ export const isParked = (vip: VipParams): boolean => parkedEntries(vip).some((on
 export function park({ address, version }: VipParams): string | null {
   const lo = loopback();
   if (lo === undefined) return "cannot find the interface lo";
-  const added = addAddressToInterface(lo.index, {
-    address,
-    prefix: version === 4 ? 32 : 128,
-    broadcast: null,
-    label: null,
-    refused: false,
-    // The scope and the preferred lifetime keep it from becoming a source address.
-    scope: version === 4 ? RT_SCOPE_HOST : 0,
-    preferredLifetime: 0,
-    validLifetime: LIFETIME_SECONDS,
-  }, { replaces: true });
+  const added = addAddressToInterface(
+    lo.index,
+    {
+      address,
+      prefix: version === 4 ? 32 : 128,
+      broadcast: null,
+      label: null,
+      refused: false,
+      // The scope and the preferred lifetime keep it from becoming a source address.
+      scope: version === 4 ? RT_SCOPE_HOST : 0,
+      preferredLifetime: 0,
+      validLifetime: LIFETIME_SECONDS,
+    },
+    { replaces: true },
+  );
   return added.ok ? null : `cannot add ${formatIp(address)} to lo: ${added.problem.text}`;
 }
 

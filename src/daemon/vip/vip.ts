@@ -544,11 +544,14 @@ async function retryWithIpCommand(
   { address: { place }, signal }: ActionContext,
 ): Promise<string | null> {
   if (!["EPERM", "EACCES", "EOPNOTSUPP"].includes(refusal.name)) return refusal.text;
-  const outcome = await runProgram({
-    programs: ["/usr/sbin/ip", "/sbin/ip"],
-    args: ["addr", verb, ...ipArguments, "dev", place.name],
-    env: { PATH: "/usr/sbin:/sbin:/usr/bin:/bin", LANG: "C" },
-  }, { timeout: COMMAND_WITHIN, signal });
+  const outcome = await runProgram(
+    {
+      programs: ["/usr/sbin/ip", "/sbin/ip"],
+      args: ["addr", verb, ...ipArguments, "dev", place.name],
+      env: { PATH: "/usr/sbin:/sbin:/usr/bin:/bin", LANG: "C" },
+    },
+    { timeout: COMMAND_WITHIN, signal },
+  );
   if (outcome.kind === "exited" && outcome.status === 0) return null;
   const why = outcome.kind === "exited"
     ? outcome.output.trim().replaceAll("\n", "; ") || "ip failed"

@@ -180,10 +180,10 @@ export class MajorityLease {
     if (this.#override.nodes.length === 0) return;
     const hasMajority = (quorumConfig: VoteTable): boolean =>
       now <
-        this.#majorityLease(
-          quorumConfig,
-          (name, peer) => this.#ownVoteEnd(name, peer, quorumConfig),
-        );
+      this.#majorityLease(
+        quorumConfig,
+        (name, peer) => this.#ownVoteEnd(name, peer, quorumConfig),
+      );
     if (this.#quorumConfigs.every(hasMajority)) this.#override.end();
   }
 

@@ -139,11 +139,10 @@ export function applyPeerTimeouts(
   const silent = millisBetween(lastHeartbeatAt, now);
   if (now >= instantAfter(lastHeartbeatAt, deadtime)) {
     const gone = { kind: "silent", cause: "silence", generation, seq, discount } as const;
-    return [{ ...gone, lastHeartbeatAt, offset, echoedSentAt: null, report: null }, {
-      kind: "peerDead",
-      node,
-      silent,
-    }];
+    return [
+      { ...gone, lastHeartbeatAt, offset, echoedSentAt: null, report: null },
+      { kind: "peerDead", node, silent },
+    ];
   }
   if (now < instantAfter(lastHeartbeatAt, warntime) || late) return null;
   return [{ ...peer, late: true }, { kind: "peerLate", node, silent }];

@@ -442,9 +442,11 @@ export class Node {
         return this.#handleHeartbeat(from, generation, message, now);
       case "report":
         if (reports.take(from, generation, message)) outbox.noteReport(from);
-        else {this.#out.push(
+        else {
+          this.#out.push(
             ...outbox.requestReport(from, this.#activeConfig.config.keepalive, now),
-          );}
+          );
+        }
         attributes.confirm(message.report);
         this.#parts.executor.notePeerReports(from, message.report.resources, now);
         for (const [id, { migration, busy }] of Object.entries(message.report.resources)) {

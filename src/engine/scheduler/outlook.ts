@@ -235,7 +235,7 @@ function mayMove(link: Colocation): boolean {
 const better = (one: Outlook | undefined, other: Outlook): Outlook =>
   one !== undefined &&
     (one.spared - other.spared || one.targets - other.targets || one.running - other.running ||
-        rankOfFlaws(other.flaws) - rankOfFlaws(one.flaws) || one.score - other.score) >= 0
+      rankOfFlaws(other.flaws) - rankOfFlaws(one.flaws) || one.score - other.score) >= 0
     ? one
     : other;
 

@@ -195,11 +195,13 @@ function reportDuplicateId(
   if (id === undefined || (!strict && !NAMED.has(element.name))) return;
   const other = seen.get(id);
   if (other === undefined) seen.set(id, element);
-  else {problems.push({
+  else {
+    problems.push({
       where: describeCibElement(element),
       kind: "duplicateId",
       text: `has an id that is already used by ${describeCibElement(other)}`,
-    });}
+    });
+  }
 }
 
 const NAMED: ReadonlySet<string> = new Set([

@@ -45,22 +45,23 @@ export function parseToolOptions(
 }
 
 /** Builds a tool that parses its options, normalizes the node name, and then calls `run`. */
-export const defineOptionParsingTool = <End extends ImitatedToolOutcome>(
-  spellings: ToolOptionAliases,
-  run: (options: Options, call: ImitatedToolInvocation) => End | Promise<End>,
-  usageStatus: number = ToolExitStatus.usage,
-) =>
-async (call: ImitatedToolInvocation): Promise<End | number> => {
-  const read = parseToolOptions(call.args, spellings);
-  if (!read.ok) return printErrorAndReturnExitStatus(call, usageStatus, read.problem);
-  const node = lastValueOfToolOption(read.value, "node");
-  if (node === undefined) return await run(read.value, call);
-  const name = await configuredNodeName(node, call);
-  const given = read.value.given.map((option) =>
-    option[0] === "node" ? ["node", name] as const : option
-  );
-  return await run({ ...read.value, given }, call);
-};
+export const defineOptionParsingTool =
+  <End extends ImitatedToolOutcome>(
+    spellings: ToolOptionAliases,
+    run: (options: Options, call: ImitatedToolInvocation) => End | Promise<End>,
+    usageStatus: number = ToolExitStatus.usage,
+  ) =>
+  async (call: ImitatedToolInvocation): Promise<End | number> => {
+    const read = parseToolOptions(call.args, spellings);
+    if (!read.ok) return printErrorAndReturnExitStatus(call, usageStatus, read.problem);
+    const node = lastValueOfToolOption(read.value, "node");
+    if (node === undefined) return await run(read.value, call);
+    const name = await configuredNodeName(node, call);
+    const given = read.value.given.map((option) =>
+      option[0] === "node" ? ["node", name] as const : option
+    );
+    return await run({ ...read.value, given }, call);
+  };
 
 /**
  * Returns a node name as the configuration spells it, because Pacemaker ignores its case. An

@@ -109,8 +109,7 @@ export const haresources = (services: readonly Service[]): string =>
 
 /** keepalived starts no programs, so each service is an address. A VLAN has 250 router IDs. */
 export const keepalivedConf = (services: readonly Service[]): string =>
-  linesOf(services.map(({ name, address, home }, at) =>
-    `vrrp_instance ${name} {
+  linesOf(services.map(({ name, address, home }, at) => `vrrp_instance ${name} {
   state BACKUP
   interface eth0.${10 + Math.floor(at / 250)}
   virtual_router_id ${1 + at % 250}
@@ -119,8 +118,7 @@ export const keepalivedConf = (services: readonly Service[]): string =>
   virtual_ipaddress {
     ${address}/32
   }
-}`
-  ));
+}`));
 
 /** Repeats lines of history.jsonl, an hour apart, until there are `count` that precede them. */
 export function repeatedHistory(lines: readonly string[], count: number): readonly string[] {

@@ -60,8 +60,7 @@ const hb = (
 /** A failed check only lowers the priority, so the address stays if both nodes fail it. */
 const WEIGHTED_CHECK = ["interval 2", "timeout 1", "fall 2", "weight -20"];
 
-const keepalivedConf = (priority: number, check: readonly string[]): string =>
-  `global_defs {
+const keepalivedConf = (priority: number, check: readonly string[]): string => `global_defs {
   script_user root
 }
 vrrp_script http {
@@ -110,8 +109,7 @@ const keepalived = (
 const DEFAULT_COROSYNC = COROSYNC_CONF.replaceAll(/^ *(token|wait_for_all):.*\n/gm, "");
 
 /** The operations that the agent's metadata recommends, which `pcs resource create` would add. */
-const operationsXml = (id: string, interval: string, timeout: string): string =>
-  `<operations>
+const operationsXml = (id: string, interval: string, timeout: string): string => `<operations>
 <op id="${id}-monitor" name="monitor" interval="${interval}" timeout="${timeout}"/>
 <op id="${id}-start" name="start" interval="0s" timeout="${timeout}"/>
 <op id="${id}-stop" name="stop" interval="0s" timeout="${timeout}"/>
@@ -121,8 +119,8 @@ const DEFAULT_CIB = webGroupCib(
   { "stonith-enabled": "false" },
   `${virtualIpXml(operationsXml("vip", "10s", "20s"))}
 <primitive id="service" class="systemd" type="nginx">${
-    operationsXml("service", "60s", "100s")
-  }</primitive>`,
+  operationsXml("service", "60s", "100s")
+}</primitive>`,
   {},
 );
 

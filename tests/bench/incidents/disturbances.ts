@@ -26,8 +26,8 @@ const loss = (host: BootedHost, percent: number, from?: BootedHost): Fault => (i
     chain input {
       type filter hook ingress device eth0 priority 0
       ${
-    from ? `ip saddr ${from.vethLinks[0]!.address}` : ""
-  } numgen random mod 100 < ${percent} drop
+        from ? `ip saddr ${from.vethLinks[0]!.address}` : ""
+      } numgen random mod 100 < ${percent} drop
     }
   }`;
   return runOrThrow(host.space.enter(["nft", isOn ? table : "delete table netdev loss"]));

@@ -17,8 +17,7 @@ export const FLAKY_MARK = "/run/flaky";
 export const ADD_BACKEND_HOSTNAME_COMMAND = `echo 127.0.0.1 ${BACKEND_NAME} >>/etc/hosts`;
 export const REMOVE_BACKEND_HOSTNAME_COMMAND = `sed -i /${BACKEND_NAME}/d /etc/hosts`;
 
-const backendConf = (name: string): string =>
-  `daemon off;
+const backendConf = (name: string): string => `daemon off;
 master_process off;
 pid /run/backend.pid;
 events {}

@@ -26,8 +26,8 @@ const EMPTY_CIB = `<cib validate-with="pacemaker-3.9" crm_feature_set="3.16.1" e
   <nvpair id="fencing" name="stonith-enabled" value="false"/></cluster_property_set></crm_config>
   <nodes>${forNodes("node")}</nodes><resources/><constraints/></configuration>
   <status>${
-  forNodes("node_state", 'in_ccm="true" crmd="online" join="member" expected="member"')
-}</status></cib>`;
+    forNodes("node_state", 'in_ccm="true" crmd="online" join="member" expected="member"')
+  }</status></cib>`;
 
 const SETUP = `pcs cluster setup ha ${NODES.join(" ")}\npcs property set stonith-enabled=false\n`;
 

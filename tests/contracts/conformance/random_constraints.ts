@@ -96,8 +96,11 @@ const location = (
     node: random.pick(nodes),
     score: random.pick(SCORES),
     role: withProbability(random, PROBABILITY.seldom, () => role(random, resource)),
-    "resource-discovery": withProbability(random, PROBABILITY.rare, () =>
-      random.pick(["never", "exclusive"])),
+    "resource-discovery": withProbability(
+      random,
+      PROBABILITY.rare,
+      () => random.pick(["never", "exclusive"]),
+    ),
   });
 
 const rule = (random: Random, id: string, resource: XmlTree): XmlTree =>

@@ -161,15 +161,18 @@ export function judge(given: Case): readonly string[] {
   );
   const reach = ties.filter(({ other }) => other !== "proxy");
   const pulling = reach.filter(({ score }) => !Number.isFinite(score)).map(reversed);
-  const excused = dependentsOf([
-    ...causes,
-    // A colocation with a role outweighs the default stickiness.
-    ...ties.filter((tie) =>
-      (!Number.isFinite(tie.score) || tie.role && tie.score > 0) && before[tie.resource] &&
-      !holds(tie, before)
-    )
-      .map(({ resource }) => resource),
-  ], [...reach, ...pulling]);
+  const excused = dependentsOf(
+    [
+      ...causes,
+      // A colocation with a role outweighs the default stickiness.
+      ...ties.filter((tie) =>
+        (!Number.isFinite(tie.score) || tie.role && tie.score > 0) && before[tie.resource] &&
+        !holds(tie, before)
+      )
+        .map(({ resource }) => resource),
+    ],
+    [...reach, ...pulling],
+  );
   for (const [action, id = "", node = ""] of given.actions.map((one) => one.split(" "))) {
     if (action === "start" || action === "promote" || action === "migrate_from") continue;
     const isInstance = id.length > 1 && action === "stop";

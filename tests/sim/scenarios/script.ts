@@ -75,11 +75,13 @@ class Script {
 
   constructor(private readonly lines: readonly string[]) {
     const shape = shapeOf(lines);
-    this.#cluster = new SimulatedCluster(clusterConfig(shape), new Random(1), INSTANT_NETWORK, {
-      slowestStart: 1,
-      slowestStop: 1,
-      startFails: 0,
-    }, { ...IDEAL_HARDWARE, boot: 5000 });
+    this.#cluster = new SimulatedCluster(
+      clusterConfig(shape),
+      new Random(1),
+      INSTANT_NETWORK,
+      { slowestStart: 1, slowestStop: 1, startFails: 0 },
+      { ...IDEAL_HARDWARE, boot: 5000 },
+    );
     this.#cluster.external.devices.duration = () => 500;
     for (const [name, host] of this.#cluster.hosts) {
       host.duration = ({ action }) => DURATIONS[action];

@@ -33,8 +33,7 @@ const IS_OFF = 2;
  * and exits with the status in the reply. It is in Perl because a container may not have Deno, but
  * every Debian system has perl-base.
  */
-const clientScript = (socket: string): string =>
-  `#!/usr/bin/perl
+const clientScript = (socket: string): string => `#!/usr/bin/perl
 use IO::Socket::UNIX;
 my $switch = IO::Socket::UNIX->new(Peer => '${socket}') or exit ${FAILED};
 print $switch "@ARGV\\n";

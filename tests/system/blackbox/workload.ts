@@ -27,8 +27,7 @@ const AGENTS = "/usr/lib/ocf/resource.d/test";
  * ocf:heartbeat:Filesystem, it neither retries an unmount nor kills processes. The unmount
  * therefore fails if resources stop in the wrong order.
  */
-const diskAgent = ({ monitorSeconds }: ClusterShape): string =>
-  `#!/bin/sh
+const diskAgent = ({ monitorSeconds }: ClusterShape): string => `#!/bin/sh
 mounted() { grep -q ' ${MOUNT_POINT} ' /proc/mounts; }
 case $1 in
 start) mounted || mount -t tmpfs -o size=$OCF_RESKEY_size data ${MOUNT_POINT} || exit 1 ;;
@@ -70,8 +69,7 @@ for (my $count = 1; my $client = $server->accept; $count++) {
 `;
 
 /** The start and the stop take some time, so that faults can interrupt them. */
-const recordServerUnit = ({ mount }: ClusterShape): string =>
-  `[Unit]
+const recordServerUnit = ({ mount }: ClusterShape): string => `[Unit]
 StartLimitIntervalSec=0
 ${mount === "Filesystem" ? "" : `RequiresMountsFor=${MOUNT_POINT}`}
 [Service]
@@ -95,8 +93,7 @@ export const jobUnit = (job: Job): string => `repeat@${job === "starter" ? "data
  * fences itself, to reboot only that test host. The default would reset the kernel that all test
  * hosts share.
  */
-const fencingTables = (command: string): string =>
-  `[fencing]
+const fencingTables = (command: string): string => `[fencing]
 panic = ["/bin/systemctl", "reboot", "--force"]
 [[fence]]
 name = "power"
@@ -108,8 +105,7 @@ random_delay = "500ms"
 /** Otherwise the service would wait for an administrator after most faults. */
 const ACCEPT_TIMEOUTS = "[fencing]\nenabled = false\n";
 
-const dependency = (first: string, then: string): string =>
-  `[[order]]
+const dependency = (first: string, then: string): string => `[[order]]
 first = "${first}"
 then = "${then}"
 [[colocation]]

@@ -51,10 +51,12 @@ const logicalLines = (source: string): readonly string[] =>
     .replace(/^\s*#.*$/gm, "")
     .replace(/\\+\n/g, " ")
     .replaceAll('\\"', '"')
-    .replace(/_exec\(([^)]*)\)/g, (_, list: string) =>
-      list.split(/,\s*/).map((word) =>
-        word.startsWith('"') ? word.slice(1, -1) || '""' : "$x"
-      ).join(" "))
+    .replace(
+      /_exec\(([^)]*)\)/g,
+      (_, list: string) =>
+        list.split(/,\s*/).map((word) => word.startsWith('"') ? word.slice(1, -1) || '""' : "$x")
+          .join(" "),
+    )
     .replaceAll("ocf_promotion_score ", "crm_attribute -p ")
     .replaceAll("crm_mon_no_validation ", "crm_mon ")
     .split("\n");

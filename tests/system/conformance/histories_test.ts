@@ -44,8 +44,8 @@ function callXml(
     operation="${operation}" interval="${interval}" call-id="${status < 0 ? -1 : index + 1}"
     rc-code="${exit}" op-status="${status}" last-rc-change="${1000 + 10 * index}"
     transition-key="${key}" transition-magic="${status}:${exit};${key}" ${
-    digests ?? `op-digest="${digest}"`
-  }
+      digests ?? `op-digest="${digest}"`
+    }
     crm_feature_set="3.10.2"
     ${task.startsWith("migrate") ? 'migrate_source="n1" migrate_target="n2"' : ""}/>`;
 }
@@ -61,8 +61,8 @@ function cibOf({ calls, prefers = "n2", lost, inner = "", defaults = "", ...more
       : 'in_ccm="true" crmd="online" join="member"';
     return `<node_state id="${node}" uname="${node}" ${state} expected="member"><lrm id="${node}">
       <lrm_resources>${
-      own && `<lrm_resource id="vm" ${agent}>${own}</lrm_resource>`
-    }</lrm_resources>
+        own && `<lrm_resource id="vm" ${agent}>${own}</lrm_resource>`
+      }</lrm_resources>
       </lrm></node_state>`;
   });
   return `<cib validate-with="pacemaker-3.9" crm_feature_set="3.10.2" have-quorum="1" dc-uuid="n3"

@@ -5,8 +5,7 @@ import { asResourceId } from "../../../src/model/mod.ts";
 import { eventually } from "../../support/eventually.ts";
 
 /** Queues five clients of its own, prints its port, and runs the behavior. */
-const server = (setup: string, behavior: string): string =>
-  `import os, select, signal, socket
+const server = (setup: string, behavior: string): string => `import os, select, signal, socket
 listener = socket.create_server(("127.0.0.1", 0), backlog=99)
 address, port = listener.getsockname()
 ${setup}

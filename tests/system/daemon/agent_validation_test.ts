@@ -36,8 +36,9 @@ Deno.test(
   () =>
     onHost(async (host) => {
       const data = `${host.stateDir}/data`;
-      const pgsql = (more: string): string =>
-        `agent = "ocf:heartbeat:pgsql"\n[resource.params]\n${more}
+      const pgsql = (
+        more: string,
+      ): string => `agent = "ocf:heartbeat:pgsql"\n[resource.params]\n${more}
       pgdata = "${data}"\ntmpdir = "${data}/tmp"\npgdba = "root"\npgctl = "/bin/true"
       psql = "/bin/true"\nrep_mode = "sync"\nnode_list = "n1 n2"\nmaster_ip = "192.0.2.1"`;
       assertMatch(

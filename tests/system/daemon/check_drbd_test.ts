@@ -11,8 +11,7 @@ const EXAMPLE = await Deno.readTextFile(
   new URL("../../../config/mariadb-drbd.toml", import.meta.url),
 );
 
-const drbdConf = (common: string, own: string): string =>
-  `global { usage-count no; }
+const drbdConf = (common: string, own: string): string => `global { usage-count no; }
 common { ${common} }
 resource mysql {
   ${own}

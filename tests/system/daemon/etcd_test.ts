@@ -504,10 +504,10 @@ async function makeCertificates(directory: string): Promise<EtcdTlsFiles> {
       "-addext basicConstraints=critical,CA:TRUE",
   );
   for (
-    const [name, extension] of [["server", "subjectAltName=IP:127.0.0.1"], [
-      "client",
-      "extendedKeyUsage=clientAuth",
-    ]]
+    const [name, extension] of [
+      ["server", "subjectAltName=IP:127.0.0.1"],
+      ["client", "extendedKeyUsage=clientAuth"],
+    ]
   ) {
     await Deno.writeTextFile(`${directory}/${name}.ext`, `${extension}\n`);
     await openssl(

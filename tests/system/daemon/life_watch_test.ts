@@ -5,8 +5,7 @@ import { asResourceId, type SignOfLife } from "../../../src/model/mod.ts";
 import { eventually } from "../../support/eventually.ts";
 
 /** Prints two ports, greets one client on the second, and then runs the behavior. */
-const server = (behavior: string): string =>
-  `import os, select, signal, socket, threading, time
+const server = (behavior: string): string => `import os, select, signal, socket, threading, time
 checked, other = [socket.create_server(("127.0.0.1", 0), backlog=999) for _ in "12"]
 os.write(1, b"%d %d" % (checked.getsockname()[1], other.getsockname()[1]))
 client, held = other.accept()[0], []

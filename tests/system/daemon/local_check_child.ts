@@ -7,10 +7,13 @@ import { runLocalHealthCheck } from "../../../src/daemon/checks/probe/local_chec
 const [present, absent] = ["192.0.2.1", "192.0.2.2"];
 const virtualIps = new Set([present, absent]);
 Deno.writeTextFileSync("/proc/sys/net/ipv4/ip_nonlocal_bind", "1");
-const cases = [[present, present], ["127.0.0.1", present], ["0.0.0.0", absent], [absent, absent], [
-  present,
-  absent,
-]];
+const cases = [
+  [present, present],
+  ["127.0.0.1", present],
+  ["0.0.0.0", absent],
+  [absent, absent],
+  [present, absent],
+];
 for (const [hostname, target] of cases) {
   using listener = Deno.listen({ hostname, port: 0 });
   const check = { tcp: `${target}:${listener.addr.port}`, timeout: 30_000 };

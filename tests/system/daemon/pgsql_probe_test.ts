@@ -61,11 +61,10 @@ Deno.test("the probe reads the lineage and the settings of running and crashed s
 
     sh("cp -a data heir; touch heir/standby.signal backup/standby.signal");
     for (
-      const [name, before, after] of [["backup", "behind", "diverged"], [
-        "heir",
-        "equal",
-        "ahead",
-      ]] as const
+      const [name, before, after] of [
+        ["backup", "behind", "diverged"],
+        ["heir", "equal", "ahead"],
+      ] as const
     ) {
       sh(`pg_ctl -D ${name} -l log start`);
       assertEquals([await compare(name, "data"), (await read(name)).isLive], [before, false]);

@@ -10,8 +10,8 @@ import { readSections } from "../../../src/host/system/elf.ts";
 async function policies(prefix: readonly string[] = []) {
   const script = `
     import { enableRealtimePriority, protectFromSwapAndOomKiller } from "${
-    import.meta.resolve("../../../src/host/system/realtime.ts")
-  }";
+      import.meta.resolve("../../../src/host/system/realtime.ts")
+    }";
     import { runProgram } from "${import.meta.resolve("../../../src/host/process/program.ts")}";
     const readFiles = (length) =>
       Promise.all(Array.from({ length }, () => Deno.readTextFile("/proc/self/maps")));

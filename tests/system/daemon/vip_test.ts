@@ -436,10 +436,10 @@ namespaceTest(
     assertEquals((await ask(host, "stop", FLOATING)).status, 0, "stopping twice is no error");
     assertEquals((await ipv6On(spaces, "host1")).includes("fd00:9::100"), false);
     const elsewhere = await ask(host, "start", { ...FLOATING, interface: "eth7" });
-    assertEquals([elsewhere.status, elsewhere.output], [
-      1,
-      "Cannot start fd00:9::100: interface eth7 does not exist",
-    ]);
+    assertEquals(
+      [elsewhere.status, elsewhere.output],
+      [1, "Cannot start fd00:9::100: interface eth7 does not exist"],
+    );
   },
 );
 

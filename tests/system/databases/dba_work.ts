@@ -47,8 +47,10 @@ const setting = (...lines: readonly string[]): Pick<Work, "only" | "begin" | "un
 });
 
 /** A standby refuses the statement, and gets the password from its primary. */
-const changePassword = (old: string, next: string): string =>
-  `sed -i s/${old}/${next}/ ~postgres/.pgpass
+const changePassword = (
+  old: string,
+  next: string,
+): string => `sed -i s/${old}/${next}/ ~postgres/.pgpass
   ${sql(`alter user replication password '${next}'`)} || true`;
 
 const REDIS_FILE = "/var/lib/redis/redis.conf";

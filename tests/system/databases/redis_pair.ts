@@ -30,8 +30,9 @@ echo 'user app on nopass ~* +@all' >>/var/lib/redis/redis.conf
 printf '10.77.0.1 n1\\n10.77.0.2 n2\\n10.77.0.3 n3\\n' | cat /etc/hosts - >/var/lib/hosts
 mount --bind /var/lib/hosts /etc/hosts`;
 
-const configFor = (fenceCommand: string): string =>
-  `link = [{ kind = "ucast", interface = "eth0", addresses = { n1 = "10.77.0.1", n2 = "10.77.0.2" } }]
+const configFor = (
+  fenceCommand: string,
+): string => `link = [{ kind = "ucast", interface = "eth0", addresses = { n1 = "10.77.0.1", n2 = "10.77.0.2" } }]
 clone = [{ name = "db-cluster", of = "redis", promotable = true, notify = true }]
 colocation = [{ resource = "vip", with = "db-cluster:promoted" }]
 order = [{ first = "db-cluster:promote", then = "vip:start" }]

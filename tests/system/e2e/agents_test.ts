@@ -40,16 +40,15 @@ const THRESHOLD = 2;
  */
 const configOf = (lab: DemoLab): string => `${lab.directory}/nginx.conf`;
 
-const groupFile = (lab: DemoLab, timers: Partial<LabClusterOptions>): string =>
-  `${
-    labClusterToml({
-      nodes: lab.names,
-      directory: lab.directory,
-      groups: [],
-      ...timers,
-      defaults: `monitor = "500ms"\nmigration_threshold = ${THRESHOLD}`,
-    })
-  }
+const groupFile = (lab: DemoLab, timers: Partial<LabClusterOptions>): string => `${
+  labClusterToml({
+    nodes: lab.names,
+    directory: lab.directory,
+    groups: [],
+    ...timers,
+    defaults: `monitor = "500ms"\nmigration_threshold = ${THRESHOLD}`,
+  })
+}
 [[group]]
 name = "${GROUP_NAME}"
 prefer = ["n1"]
@@ -74,8 +73,7 @@ async function giveConfigs(lab: DemoLab): Promise<void> {
   }
 }
 
-const nginxConfig = (name: string): string =>
-  `user root;
+const nginxConfig = (name: string): string => `user root;
 worker_processes 1;
 pid /run/nginx.pid;
 error_log /var/log/nginx/error.log;

@@ -35,15 +35,14 @@ const LOSSES: readonly (readonly [string, (node: LabNode) => Promise<unknown>])[
   ["a planned stop", (node) => node.stop()],
 ];
 
-const arbiterFile = (lab: DemoLab, etcd: Etcd): string =>
-  `${
-    labClusterToml({
-      nodes: ["n1", "n2"],
-      directory: lab.directory,
-      groups: [{ name: GROUP_NAME, address: SERVICE_ADDRESS, prefer: ["n1"] }],
-      deadtime: `${DEADTIME}ms`,
-    })
-  }
+const arbiterFile = (lab: DemoLab, etcd: Etcd): string => `${
+  labClusterToml({
+    nodes: ["n1", "n2"],
+    directory: lab.directory,
+    groups: [{ name: GROUP_NAME, address: SERVICE_ADDRESS, prefer: ["n1"] }],
+    deadtime: `${DEADTIME}ms`,
+  })
+}
 [arbiter]
 kind = "etcd"
 endpoints = ["${etcd.url}"]

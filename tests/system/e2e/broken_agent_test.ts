@@ -25,8 +25,7 @@ import { installPowerSwitch } from "../../support/lab/power_switch.ts";
 
 const SERVICE = "service";
 
-const script = (interpreter: string): string =>
-  `#!${interpreter}
+const script = (interpreter: string): string => `#!${interpreter}
 case $1 in
   start) touch /run/${SERVICE} ;;
   stop) rm -f /run/${SERVICE} ;;

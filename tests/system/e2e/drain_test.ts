@@ -304,8 +304,7 @@ scenario("a drain counts connections behind NAT, and ends if forwarded packets a
 });
 
 /** Waits on a silent connection. With `ask`, it sends a byte once the file /run/ask exists. */
-const waiter = (ask: boolean): string =>
-  `python3 -c 'import os, socket, time
+const waiter = (ask: boolean): string => `python3 -c 'import os, socket, time
 one = socket.create_connection(("${SERVICE_ADDRESS}", 7), 30)
 open("/run/held", "w")
 ${ask ? 'while not os.path.exists("/run/ask"): time.sleep(0.05)\none.send(b"?")' : ""}

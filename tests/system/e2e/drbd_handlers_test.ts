@@ -116,7 +116,7 @@ scenario(
         EVENTUAL_TIMEOUT_MS,
         async () =>
           (await node.status())?.snapshot.nodes.every(({ standing }) => standing === "online") ===
-            true,
+          true,
         () => node.diagnostics(),
       );
     }

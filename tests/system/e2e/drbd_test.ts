@@ -23,8 +23,7 @@ const STATE = "drbd";
  * The fake `drbdadm` and `drbdsetup`. The file `$STATE/NODE` contains the node's role, and is
  * missing if DRBD is not configured there.
  */
-const standIn = (directory: string): string =>
-  `#!/bin/bash
+const standIn = (directory: string): string => `#!/bin/bash
 cd ${directory}/${STATE}
 own=$(uname -n)
 case $own in n1) peer=n2 ;; *) peer=n1 ;; esac

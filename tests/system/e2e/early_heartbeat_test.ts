@@ -55,12 +55,10 @@ scenarioServedByN1(
       "the first message is a heartbeat",
     );
     const { phase, succeeds, hears, listening } = first.value.message;
-    assertEquals({ phase, succeeds, hears, listening }, {
-      phase: "starting",
-      succeeds: last,
-      hears: [],
-      listening: 0,
-    });
+    assertEquals(
+      { phase, succeeds, hears, listening },
+      { phase: "starting", succeeds: last, hears: [], listening: 0 },
+    );
     assertEquals(addressMonitor.nodesWith(SERVICE_ADDRESS), ["n1"]);
     assertEquals(addressMonitor.overlaps(SERVICE_ADDRESS), []);
 

@@ -271,10 +271,10 @@ fencingScenario("hb fence powers a healthy node off and on again", {}, async (
   { lab, n2, power, addressMonitor },
 ) => {
   const off = await n2.hb("fence", "n1", "--action", "off");
-  assertEquals([off.code, off.output.split(" after ")[0]], [
-    0,
-    "n1 is fenced (off) by power on n2",
-  ]);
+  assertEquals(
+    [off.code, off.output.split(" after ")[0]],
+    [0, "n1 is fenced (off) by power on n2"],
+  );
   await awaitSoleActiveNode(addressMonitor, "n2", EVENTUAL_TIMEOUT_MS);
   const on = await n2.hb("fence", "n1", "--action", "on");
   assertEquals([on.code, on.output.split(" after ")[0]], [0, "n1 is powered on by power on n2"]);
@@ -301,10 +301,10 @@ fencingScenario(
     // A host boots more slowly than its device acts. A namespace could rejoin during a call.
     power.bootTime = DEADTIME + TIMEOUT;
     const { code, output } = await other.hb("fence", name);
-    assertEquals([code, output.split(" after ")[0]], [
-      0,
-      `${name} is fenced (reboot) by power on ${other.name}`,
-    ]);
+    assertEquals(
+      [code, output.split(" after ")[0]],
+      [0, `${name} is fenced (reboot) by power on ${other.name}`],
+    );
     const isBack = async () => (await nodeView(other, name))?.standing === "online";
     await until(`${name} is back`, EVENTUAL_TIMEOUT_MS, isBack);
     const back = labNow();
@@ -345,7 +345,7 @@ withSwitch(
       EVENTUAL_TIMEOUT_MS,
       async () =>
         (await n1.status())?.snapshot.quorum.waitsFor.includes(n2.name as NodeView["name"]) ===
-          true,
+        true,
     );
     const waited = await n1.status();
     await until(

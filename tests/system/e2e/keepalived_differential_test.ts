@@ -209,8 +209,7 @@ for (const seed of requested.length > 0 ? requested : RECORDED.keys()) {
 const DELAY = 5000;
 const WRONG_MAC = "02:00:00:00:00:99";
 
-const delayedFile = (priority: number): string =>
-  `global_defs {
+const delayedFile = (priority: number): string => `global_defs {
   vrrp_version 3
 }
 vrrp_instance VI {
@@ -337,8 +336,11 @@ function underBoth(
   });
 }
 
-const instance = (priority: number, lines: string, network: number = 0): string =>
-  `vrrp_instance VI_${network} {
+const instance = (
+  priority: number,
+  lines: string,
+  network: number = 0,
+): string => `vrrp_instance VI_${network} {
   version 3
   interface eth${network}
   virtual_router_id ${51 + network}

@@ -17,10 +17,10 @@ const FILE = "/run/preflight.conf";
 const writeConfig = (node: LabNode, directive: string): Promise<string> =>
   node.shell(`echo 'user root; pid /run/preflight.pid; error_log stderr; events {}
     http { access_log off; ${
-    ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"].map((one) =>
-      `${one}_temp_path /run/${one};`
-    ).join(" ")
-  } server { ${directive}; } }' >${FILE}.new && mv ${FILE}.new ${FILE}`);
+      ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"].map((one) =>
+        `${one}_temp_path /run/${one};`
+      ).join(" ")
+    } server { ${directive}; } }' >${FILE}.new && mv ${FILE}.new ${FILE}`);
 
 /**
  * Repeats `hb cleanup` and `hb status` until the status matches `pattern`. One try may not suffice:

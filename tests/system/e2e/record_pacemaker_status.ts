@@ -5,8 +5,11 @@ import { PidNamespace } from "./pid_namespace.ts";
 import { EVENTUAL_TIMEOUT_MS, scenario } from "./scenario.ts";
 import { PACEMAKER_STATUS_RECORDING_URL, recordStatusOutputs } from "./status_comparison.ts";
 
-const primitive = (id: string, provider: string, type: string): string =>
-  `<primitive id="${id}" class="ocf" provider="${provider}" type="${type}"><operations>
+const primitive = (
+  id: string,
+  provider: string,
+  type: string,
+): string => `<primitive id="${id}" class="ocf" provider="${provider}" type="${type}"><operations>
     <op id="${id}-monitor" name="monitor" interval="2s"/></operations></primitive>`;
 
 /** The Pacemaker equivalent of the cluster in status_commands_test.ts. */

@@ -160,8 +160,7 @@ const FLOATING = "203.0.113.10";
  * A fake cloud CLI that routes the client to the floating IP's owner. It fails while the file
  * `down` exists.
  */
-const mockCloud = ({ directory, client }: DemoLab): string =>
-  `#!/bin/sh -e
+const mockCloud = ({ directory, client }: DemoLab): string => `#!/bin/sh -e
 cd ${directory}
 [ ! -e down ] || { echo "503 Service Unavailable" >&2; exit 1; }
 case $2 in

@@ -46,8 +46,7 @@ hostScenario(
   },
 );
 
-const override = (setting: string): string =>
-  `mkdir -p /run/systemd/system/hb.service.d &&
+const override = (setting: string): string => `mkdir -p /run/systemd/system/hb.service.d &&
   printf '[Service]\\n${setting}\\n' >/run/systemd/system/hb.service.d/test.conf &&
   systemctl daemon-reload`;
 

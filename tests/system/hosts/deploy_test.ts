@@ -15,8 +15,9 @@ const LABEL = "system_u:object_r:cert_t:s0";
 const LIVE = "/etc/letsencrypt/live/www";
 
 /** A script that stores a certificate for `vNUMBER` as certbot does. */
-const renewal = (number: number): string =>
-  `mkdir -p ${LIVE} /etc/letsencrypt/archive/www; cd /etc/letsencrypt/archive; chmod 700 .
+const renewal = (
+  number: number,
+): string => `mkdir -p ${LIVE} /etc/letsencrypt/archive/www; cd /etc/letsencrypt/archive; chmod 700 .
   openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=v${number} \\
     -keyout www/privkey${number}.pem -out www/cert${number}.pem 2>/dev/null
   chown tls:tls www/privkey${number}.pem; chmod 640 www/privkey${number}.pem

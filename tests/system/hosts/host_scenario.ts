@@ -187,7 +187,8 @@ export async function replaceSite(host: BootedHost, site: string): Promise<void>
   await host.write("/etc/nginx/conf.d/site.conf", site);
 }
 
-const pageOf = (name: string): string =>
-  `server { listen 80; keepalive_timeout 0; default_type text/plain;
+const pageOf = (
+  name: string,
+): string => `server { listen 80; keepalive_timeout 0; default_type text/plain;
   location / { return 200 "${name}\\n"; } }
 `;

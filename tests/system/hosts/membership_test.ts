@@ -51,7 +51,7 @@ function scenario(
         async () =>
           (await lab.runOnClient(`curl -s --noproxy '*' -m 1 http://${SERVICE_ADDRESS}/`))
             .output ===
-            `${name}\n`,
+          `${name}\n`,
       );
     await play(hosts, serves, lab);
     assertEquals(addressMonitor.overlaps(SERVICE_ADDRESS), []);

@@ -21,8 +21,7 @@ const BALANCERS = withLabNamesAndAddresses(
   .replaceAll(":80", ":8080")
   .replace('agent = "systemd:haproxy"', "$&\nmigration_threshold = 1");
 
-const haproxyConfig = (name: string): string =>
-  `frontend web
+const haproxyConfig = (name: string): string => `frontend web
   mode http
   maxconn 100
   timeout client 30s

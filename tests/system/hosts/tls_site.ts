@@ -9,8 +9,10 @@ export const [CERTIFICATE, KEY] = ["/etc/ssl/www.crt", "/etc/ssl/private/www.key
 export const SITE = "/etc/nginx/sites-available/default";
 
 /** With another port, the site passes nginx -t but responds with 502. */
-export const siteOf = (page: string, port = 8080): string =>
-  `server { listen 80; listen 443 ssl; ssl_certificate ${CERTIFICATE}; ssl_certificate_key ${KEY};
+export const siteOf = (
+  page: string,
+  port = 8080,
+): string => `server { listen 80; listen 443 ssl; ssl_certificate ${CERTIFICATE}; ssl_certificate_key ${KEY};
   location / { proxy_pass http://127.0.0.1:${port}; } }
 server { listen 127.0.0.1:8080; return 200 "${page}"; }\n`;
 

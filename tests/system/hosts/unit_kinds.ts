@@ -104,8 +104,9 @@ const move: Event["run"] = (host, services) => {
 };
 
 /** Cancels the unit's stop job, as a socket does for a client that connects at the wrong moment. */
-const startWhileStopping = (unit: string): string =>
-  `until [ $(systemctl is-active ${unit}) != active ]; do sleep 0.05; done
+const startWhileStopping = (
+  unit: string,
+): string => `until [ $(systemctl is-active ${unit}) != active ]; do sleep 0.05; done
 systemctl --no-block start ${unit}`;
 
 export const EVENTS: Record<string, Event> = {

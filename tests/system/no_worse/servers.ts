@@ -118,10 +118,11 @@ function webServer(
       ${addBlog(unit, blogOptions)}`,
     visit: (requests) =>
       "curl -q --parallel --parallel-immediate --no-progress-meter " +
-      requests.map(({ site, address }, at) =>
-        `-fs --noproxy '*' -m ${PATIENCE_SECONDS} -o /dev/null -w '${at} %{exitcode}\\n' \
-          --connect-to ::${address}: ${URLS[site]}`
-      ).join(" --next ") + " | sed -n 's/ 0$//p'",
+      requests.map((
+        { site, address },
+        at,
+      ) => `-fs --noproxy '*' -m ${PATIENCE_SECONDS} -o /dev/null -w '${at} %{exitcode}\\n' \
+          --connect-to ::${address}: ${URLS[site]}`).join(" --next ") + " | sed -n 's/ 0$//p'",
   };
 }
 
@@ -233,10 +234,11 @@ ${zone("shop")}`,
       systemctl enable --now named`,
     setUp: `${setUp("named", "--url dns:shop.test")}\n${addBlog("named")}`,
     visit: (requests) =>
-      requests.map(({ site, address }, at) =>
-        `dig -r +short +tries=1 +time=${PATIENCE_SECONDS} @${address} ${site}.test |
-          grep -qFx ${ANSWER} && echo ${at} &`
-      ).join("\n") + "\nwait",
+      requests.map((
+        { site, address },
+        at,
+      ) => `dig -r +short +tries=1 +time=${PATIENCE_SECONDS} @${address} ${site}.test |
+          grep -qFx ${ANSWER} && echo ${at} &`).join("\n") + "\nwait",
   },
 } satisfies Record<string, Server>;
 

@@ -121,10 +121,11 @@ scenario("hb rejoin destroys no commit and no unarchived WAL", OPTIONS, async (l
   assertMatch(await rejoin("pg_rewind", true), /^The discarded WAL.*rewinding from/s);
 
   for (
-    const [target, after] of [[null, "data/pg_wal"], ["disk/wal", "disk/wal"], [
-      "disk",
-      "disk/pg_wal",
-    ]]
+    const [target, after] of [
+      [null, "data/pg_wal"],
+      ["disk/wal", "disk/wal"],
+      ["disk", "disk/pg_wal"],
+    ]
   ) {
     console.log(`a base backup with the WAL in ${target ?? after}`);
     await diverge(COMMIT);

@@ -48,11 +48,14 @@ class Server {
   program(script: string, timeout = TIMEOUT): RunAgent {
     const { directory } = this;
     return (limits) =>
-      runProgram({
-        programs: ["/usr/sbin/runuser"],
-        args: ["-u", "postgres", "--", "sh", "-ec", `cd ${directory}; ${script}`],
-        env: { PATH: `${BIN}:/usr/bin`, PGDATA: `${directory}/data`, PGHOST: directory },
-      }, { timeout, ...limits });
+      runProgram(
+        {
+          programs: ["/usr/sbin/runuser"],
+          args: ["-u", "postgres", "--", "sh", "-ec", `cd ${directory}; ${script}`],
+          env: { PATH: `${BIN}:/usr/bin`, PGDATA: `${directory}/data`, PGHOST: directory },
+        },
+        { timeout, ...limits },
+      );
   }
 
   async shell(...lines: string[]): Promise<void> {

@@ -6,8 +6,7 @@ import { addressOf, type Pair } from "./pair.ts";
 import type { Service } from "./service.ts";
 
 /** Name resolution stays on, because MariaDB blocks no host without it. */
-const serverConf = (id: number): string =>
-  `[mysqld]
+const serverConf = (id: number): string => `[mysqld]
 bind_address = 0.0.0.0
 server_id = ${id}
 gtid_domain_id = ${id}
@@ -24,8 +23,9 @@ create database shop;
 create table shop.orders (number bigint primary key);
 reset master;`;
 
-const replicateFrom = (address: string): string =>
-  `change master to master_host = '${address}', master_user = 'shop', master_password = 'secret',
+const replicateFrom = (
+  address: string,
+): string => `change master to master_host = '${address}', master_user = 'shop', master_password = 'secret',
   master_use_gtid = slave_pos, master_connect_retry = 1;
 start slave;`;
 

@@ -20,8 +20,7 @@ prefer = ["n1"]
 `;
 
 /** The service is a file with its parameters. It cannot start while the file `broken` exists. */
-const agent = (broken: string): string =>
-  `#!/bin/sh
+const agent = (broken: string): string => `#!/bin/sh
 case $1 in
 meta-data) echo '<resource-agent name="App"><parameters>
   <parameter name="colour"/><parameter name="options"/></parameters></resource-agent>' ;;

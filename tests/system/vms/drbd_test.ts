@@ -24,8 +24,7 @@ initdead = "5m"`;
  * Builds a drbd.conf. Its fencing options come from the example in a comment of mariadb-drbd.toml,
  * whose text is passed as `config`.
  */
-const drbdConf = (config: string): string =>
-  `global { usage-count no; }
+const drbdConf = (config: string): string => `global { usage-count no; }
 resource mysql {
   ${/^# DRBD 8\.4:\n((?:# {3}.*\n)+)/m.exec(config)?.[1]?.replaceAll("#", "")}
   device /dev/drbd0; disk /dev/vdb; meta-disk internal;

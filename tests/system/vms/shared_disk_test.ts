@@ -49,8 +49,9 @@ modprobe -a dm_multipath dm_service_time
 systemctl restart multipathd`;
 
 /** Drops the peer's packets, but keeps the storage and the clients reachable. */
-const dropPeer = ({ number }: Guest): string =>
-  `nft 'add table ip split; add chain ip split input { type filter hook input priority 0; }
+const dropPeer = (
+  { number }: Guest,
+): string => `nft 'add table ip split; add chain ip split input { type filter hook input priority 0; }
   add rule ip split input ip saddr { 192.168.1.${3 - number}, 192.168.2.${3 - number} } drop'`;
 
 const SET_UPS = [

@@ -45,8 +45,7 @@ export const SERVERS = {
     service: NGINX,
     unit: "nginx",
     file: "/etc/nginx/conf.d/www.conf",
-    sites: (page, hasBackend) =>
-      `server {
+    sites: (page, hasBackend) => `server {
   listen 80;
   listen 443 ssl;
   server_name ${SITE_NAME};
@@ -58,8 +57,8 @@ server {
   listen 80;
   server_name ${SERVICE_ADDRESS};
   location / { ${
-        hasBackend ? `proxy_pass http://127.0.0.1:${APP_PORT}` : `root ${DOCUMENT_ROOT}`
-      }; }
+    hasBackend ? `proxy_pass http://127.0.0.1:${APP_PORT}` : `root ${DOCUMENT_ROOT}`
+  }; }
 }\n`,
     blog: `server {
   listen ${BLOG.port} ssl;
@@ -75,8 +74,7 @@ server {
     service: HAPROXY,
     unit: "haproxy",
     file: "/etc/haproxy/haproxy.cfg",
-    sites: (page, hasBackend) =>
-      `global
+    sites: (page, hasBackend) => `global
   maxconn 200
 defaults
   mode http
@@ -101,8 +99,7 @@ frontend www
     unit: "apache2",
     install: "a2enmod mpm_event authz_core alias dir mime ssl proxy_http; a2ensite 000-default",
     file: "/etc/apache2/sites-enabled/www.conf",
-    sites: (page, hasBackend) =>
-      `<VirtualHost *:80>
+    sites: (page, hasBackend) => `<VirtualHost *:80>
 ServerName ${SITE_NAME}
 ${apachePage(page)}
 </VirtualHost>

@@ -45,10 +45,10 @@ name = "vip"
 agent = "hb:vip"
 params = { address = "${draft.address ?? "10.0.0.9"}/24", interface = "eth0" }
 ${
-    members.filter((name) => name !== "vip").map((name) =>
-      `[[resource]]\nname = "${name}"\nagent = "lsb:${name}"\n${draft.nginx ?? ""}`
-    ).join("\n")
-  }
+  members.filter((name) => name !== "vip").map((name) =>
+    `[[resource]]\nname = "${name}"\nagent = "lsb:${name}"\n${draft.nginx ?? ""}`
+  ).join("\n")
+}
 ${draft.more ?? ""}
 `;
 };
@@ -91,13 +91,16 @@ Deno.test("hb check --against reports that a change of keepalive and deadtime ap
 Deno.test('hb check --against lists changes to auto_failback or a monitor under "Applied on each node as soon as it reloads"', async () => {
   const after = toml({ cluster: "auto_failback = true", nginx: 'monitor = "3s"' });
   const { code, compared } = await check(toml(), after);
-  assertEquals([code, compared], [
-    0,
-    "Compared with /old.toml:\n" +
-    "  Applied on each node as soon as it reloads:\n" +
-    "    auto_failback false -> true\n" +
-    "    resource nginx: monitors",
-  ]);
+  assertEquals(
+    [code, compared],
+    [
+      0,
+      "Compared with /old.toml:\n" +
+      "  Applied on each node as soon as it reloads:\n" +
+      "    auto_failback false -> true\n" +
+      "    resource nginx: monitors",
+    ],
+  );
 });
 
 Deno.test("hb check --against reports adding a node as safe, and removing a node as safe only if hb is stopped there", async () => {

@@ -4,8 +4,7 @@ import { exitedOutcome, fakeIo } from "./fake_io.ts";
 
 const KEYS = "key-1 0707070707070707070707070707070707070707070707070707070707070707\n";
 
-const toml = (nodes: readonly string[], more = "") =>
-  `[cluster]
+const toml = (nodes: readonly string[], more = "") => `[cluster]
 name = "shop"
 keys = "/keys"
 ${nodes.map((name) => `[[node]]\nname = "${name}"`).join("\n")}

@@ -72,11 +72,12 @@ Deno.test("if two configuration revisions have the same number, hb config histor
 
 Deno.test("hb config diff compares stored revisions, the active configuration and the file on disk", async () => {
   for (
-    const [line, from, to] of [["diff", 13, 20], ["diff 1", 11, 13], ["diff 2 1", 12, 11], [
-      "diff 1 file",
-      11,
-      20,
-    ]] as const
+    const [line, from, to] of [
+      ["diff", 13, 20],
+      ["diff 1", 11, 13],
+      ["diff 2 1", 12, 11],
+      ["diff 1 file", 11, 20],
+    ] as const
   ) {
     const { code, output } = await hb(line, stored(1, 2, 3), { file: textOf(20) });
     assertEquals(code, 0);
@@ -87,8 +88,7 @@ Deno.test("hb config diff compares stored revisions, the active configuration an
   }
 });
 
-const withSecrets = (secret: string): string =>
-  `${textOf(10)}[[resource]]
+const withSecrets = (secret: string): string => `${textOf(10)}[[resource]]
 name = "db"
 agent = "ocf:heartbeat:Dummy"
 [resource.params]

@@ -152,10 +152,10 @@ Deno.test("hb move prints the reason if the engine refuses the request", async (
     documents: [onN1],
     refusal: "auto_failback would bring it straight back",
   });
-  assertEquals([code, complaints], [
-    1,
-    ["Cannot move web to n2: auto_failback would bring it straight back"],
-  ]);
+  assertEquals(
+    [code, complaints],
+    [1, ["Cannot move web to n2: auto_failback would bring it straight back"]],
+  );
 });
 
 Deno.test("hb move does not repeat the prefix 'Cannot move' if the daemon's refusal already has it", async () => {

@@ -55,11 +55,17 @@ function exposureOf({ source, peer, copied = ["file"], text = "secret" }: Case):
       ...{ path: one.path, wanted: one },
       old: present.get(one.path) ?? null,
     }));
-    return new Outcome({ node: { name: asNodeName(name), present }, changes }, {
-      acls: new Map(parsed.map(({ entry, acls }) => [entry.path, acls])),
-      names: new Map(name === "n2" ? [["user:1005", "user:eve"], ["group:1005", "group:www"]] : []),
-      members: MEMBERS,
-    }, of);
+    return new Outcome(
+      { node: { name: asNodeName(name), present }, changes },
+      {
+        acls: new Map(parsed.map(({ entry, acls }) => [entry.path, acls])),
+        names: new Map(
+          name === "n2" ? [["user:1005", "user:eve"], ["group:1005", "group:www"]] : [],
+        ),
+        members: MEMBERS,
+      },
+      of,
+    );
   };
   const wanted = parse(source, text).map(({ entry }) => entry)
     .filter(({ path }) => copied.some((name) => PATHS[name] === path));
@@ -209,10 +215,10 @@ Deno.test("hb deploy reads ACLs with getfacl or tar, and needs neither without a
     await install("sh setsid cat xargs ls getent sed tr");
     const found = await readPermissions(host, [plain], ["user:0", "user:54321", "group:0"]);
     assertEquals([...found.names], [["user:0", "user:root"], ["group:0", "group:root"]]);
-    assertEquals([found.acls.size, found.members.get("group:root")?.includes("user:halt")], [
-      0,
-      false,
-    ]);
+    assertEquals(
+      [found.acls.size, found.members.get("group:root")?.includes("user:halt")],
+      [0, false],
+    );
     assertMatch(
       String(await readPermissions(host, [shared], []).catch(String)),
       /Install the package acl/,

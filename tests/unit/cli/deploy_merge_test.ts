@@ -95,10 +95,10 @@ Deno.test("a year of certbot renewals on alternating nodes has no conflict", () 
     });
     if (month === 4) active.deploy([]);
     else {
-      assertEquals([active.deploy([standby]).includes("newer"), standby.files[live]], [
-        false,
-        text,
-      ]);
+      assertEquals(
+        [active.deploy([standby]).includes("newer"), standby.files[live]],
+        [false, text],
+      );
       assertEquals(standby.isBehind(active), false);
     }
     if (month % 2 === 0) [active, standby] = [standby, active];

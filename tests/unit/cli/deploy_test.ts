@@ -17,8 +17,7 @@ import { exitedOutcome, fakeIo } from "./fake_io.ts";
 const NODES = [views.n1, views.n2, views.n3];
 
 /** A node's reload and preflight log their calls, and fail if conf/ contains a marked word. */
-const logged = (what: string): string =>
-  `echo "${what} $(basename "$HOME")" >>"$HOME/../log"
+const logged = (what: string): string => `echo "${what} $(basename "$HOME")" >>"$HOME/../log"
   [ ! -e "$HOME/${what}" ] || ! grep -rh "$(cat "$HOME/${what}")" "$HOME/conf"`;
 
 async function shell(home: string, script: string, input = ""): Promise<ShellScriptResult> {
@@ -89,14 +88,17 @@ class Cluster {
       })
     );
     const unit = views.unitViewOf([views.resourceViewOf("nginx", "lsb:nginx", places)]);
-    return views.statusDocumentOf({
-      nodes: [
-        views.localNodeView(),
-        views.peerView(),
-        views.peerView({ name: views.n3, ...this.third }),
-      ],
-      units: [{ ...unit, holders: [views.n1] }, ...this.units()],
-    }, { madeBy: asNodeName(self) });
+    return views.statusDocumentOf(
+      {
+        nodes: [
+          views.localNodeView(),
+          views.peerView(),
+          views.peerView({ name: views.n3, ...this.third }),
+        ],
+        units: [{ ...unit, holders: [views.n1] }, ...this.units()],
+      },
+      { madeBy: asNodeName(self) },
+    );
   }
 
   async #run(node: string, script: string, input: string): Promise<ShellScriptResult> {
@@ -126,14 +128,14 @@ class Cluster {
 [[group]]\nname = "web"\nmembers = ${JSON.stringify(this.members)}
 [[resource]]\nname = "nginx"\nagent = "lsb:nginx"\npreflight = ["preflight"]
 ${
-        this.hasCheck
-          ? `check = { command = ["/bin/sh", "-c", "! grep -s bad ${home}/loaded"], timeout = "60s" }`
-          : ""
-      }
+  this.hasCheck
+    ? `check = { command = ["/bin/sh", "-c", "! grep -s bad ${home}/loaded"], timeout = "60s" }`
+    : ""
+}
 compare = ["${own}/conf", "${own}/tls/live", "${own}/letsencrypt"]
 compare_exclude = ${JSON.stringify(["*.local", `${own}/conf/own`, ...this.exclude])}\n${
-        this.toml.replaceAll("HOME", own).replaceAll("SELF", home)
-      }`,
+  this.toml.replaceAll("HOME", own).replaceAll("SELF", home)
+}`,
       changes: {
         hostname: () => self,
         runOperation: async () => {
@@ -558,8 +560,9 @@ test("refuses a copy or an undo that more users could read, until the remedy", a
 const ARCHIVE = "letsencrypt/archive/www";
 
 /** Adds these versions as certbot does, and links the last one. */
-const renew = (...versions: readonly number[]): string =>
-  `mkdir -p ${ARCHIVE} letsencrypt/live/www; for kind in cert privkey; do
+const renew = (
+  ...versions: readonly number[]
+): string => `mkdir -p ${ARCHIVE} letsencrypt/live/www; for kind in cert privkey; do
   for n in ${versions.join(" ")}; do echo "$kind $n of \${HOME##*/}" >${ARCHIVE}/$kind$n.pem; done
   ln -sf ../../archive/www/$kind$n.pem letsencrypt/live/www/$kind.pem; done`;
 
@@ -706,10 +709,10 @@ test("gives a new file its directory's default ACL, if the original has an ACL",
   await c.on("n1", "rm conf/users conf/plain");
   await c.deploy("nginx", "--yes", "--delete");
   await c.deploy("nginx", "--yes", "--undo");
-  assertEquals([await withAcl(), await c.on("n2", "cat conf/plain")], [
-    "conf/users users\n",
-    "1\n",
-  ]);
+  assertEquals(
+    [await withAcl(), await c.on("n2", "cat conf/plain")],
+    ["conf/users users\n", "1\n"],
+  );
 });
 
 test("sets a rejected edit aside, but not a renewal, which certbot would not repeat", async (c) => {

@@ -155,11 +155,11 @@ Deno.test("parameter values that contain quotes, newlines or TOML syntax are sto
     "",
   ];
   for (const value of values) {
-    const text = await after(EMPTY, ["resource", "add", "a", AGENT, `p=${value}`], [
-      "set",
-      "resource.a.params.q",
-      value,
-    ]);
+    const text = await after(
+      EMPTY,
+      ["resource", "add", "a", AGENT, `p=${value}`],
+      ["set", "resource.a.params.q", value],
+    );
     assertEquals(parseConfig(text, "").config?.resources[0]?.params, { p: value, q: value });
   }
   const { code, sent } = await hb(ABC, ["set", "resource.a.priority", "1\nmanaged = false"]);

@@ -71,9 +71,12 @@ Deno.test("hb fence reports why the fence device failed", async () => {
   const { code, complaints } = await type("fence n2", {
     documents: [before, fencing({ history: [failed, fenceAttemptOf(1)] })],
   });
-  assertEquals([code, complaints], [1, [
-    "Cannot fence n2: fence device ipmi-n2 failed on n1: no route",
-  ]]);
+  assertEquals(
+    [code, complaints],
+    [1, [
+      "Cannot fence n2: fence device ipmi-n2 failed on n1: no route",
+    ]],
+  );
 });
 
 Deno.test("hb fence fails if the cluster could not call any fence device", async () => {
@@ -204,9 +207,12 @@ Deno.test("hb fence list shows the devices and attempts of one node or of all no
   const { devices } = JSON.parse(printed.join("\n"));
   assertEquals(devices.map(({ name }: { name: string }) => name), ["pdu"]);
   const { code, complaints } = await type("fence list n9", { documents });
-  assertEquals([code, complaints], [1, [
-    "Cannot show fencing for n9: there is no such node; the nodes are n1, n2",
-  ]]);
+  assertEquals(
+    [code, complaints],
+    [1, [
+      "Cannot show fencing for n9: there is no such node; the nodes are n1, n2",
+    ]],
+  );
 });
 
 const CONFIG = `
@@ -240,12 +246,15 @@ async function tryOut(device: string, answers: Readonly<Record<string, FenceAgen
 Deno.test("hb fence test monitors the device and queries the power state of each node", async () => {
   const { code, printed, asked } = await tryOut("ipmi", { "status of n2": { kind: "isOff" } });
   assertEquals(asked, ["monitor", "status of n1", "status of n2"]);
-  assertEquals([code, printed.join().split("\n").map((line) => line.trim().split(/ {2,}/))], [0, [
-    ["STEP", "TIME", "RESULT"],
-    ["monitor", "0 ms", "ok"],
-    ["status of n1", "0 ms", "powered on"],
-    ["status of n2", "0 ms", "powered off"],
-  ]]);
+  assertEquals(
+    [code, printed.join().split("\n").map((line) => line.trim().split(/ {2,}/))],
+    [0, [
+      ["STEP", "TIME", "RESULT"],
+      ["monitor", "0 ms", "ok"],
+      ["status of n1", "0 ms", "powered on"],
+      ["status of n2", "0 ms", "powered off"],
+    ]],
+  );
 });
 
 Deno.test("if a query of the fence device fails, hb fence test prints the reason and exits with 1", async () => {
@@ -262,9 +271,12 @@ Deno.test("if a fence device uses a STONITH plugin, hb fence test runs only the 
 
 Deno.test("hb fence test rejects an unknown device and lists the configured ones", async () => {
   const { code, complaints } = await tryOut("ipmy", {});
-  assertEquals([code, complaints], [1, [
-    "Cannot test ipmy: c.toml has no such [[fence]] device; configured devices: ipmi, plugin",
-  ]]);
+  assertEquals(
+    [code, complaints],
+    [1, [
+      "Cannot test ipmy: c.toml has no such [[fence]] device; configured devices: ipmi, plugin",
+    ]],
+  );
 });
 
 Deno.test("hb fence rejects an invalid action, a missing operand and an unknown subcommand", async () => {

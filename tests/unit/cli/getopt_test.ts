@@ -49,19 +49,24 @@ Deno.test("an unknown option, a flag's value and a missing value are refused", (
   }));
 
 Deno.test("a negative score is an operand or a value", () =>
-  assertParses({ ...COMMAND, takesScores: true }, {
-    "a -100 -j -INFINITY -o -5 b": "json|-5|a,-100,-INFINITY,b",
-  }));
+  assertParses(
+    { ...COMMAND, takesScores: true },
+    { "a -100 -j -INFINITY -o -5 b": "json|-5|a,-100,-INFINITY,b" },
+  ));
 
 Deno.test("an optional value is the next argument, unless that is an option", () => {
   const known = { m: ["may", "maybe"], j: ["json", "flag"], o: ["out", "value"] } as const;
   assertEquals(parseOptionsAndOperands("-m a -m-b -jm -o -c d -m".split(" "), known), {
     ok: true,
     value: {
-      given: [["may", "a"], ["may", "-b"], ["json", null], ["may", null], ["out", "-c"], [
-        "may",
-        null,
-      ]],
+      given: [
+        ["may", "a"],
+        ["may", "-b"],
+        ["json", null],
+        ["may", null],
+        ["out", "-c"],
+        ["may", null],
+      ],
       operands: ["d"],
     },
   });

@@ -16,13 +16,16 @@ Deno.test("an upgrade backs up a unit but no man page", async () => {
       runTool: () => Promise.resolve({ status: 0, output: "" }),
     },
   });
-  await prepareHost({
-    io: withControlCharsEscapedInOutput(io),
-    layout: UNPACKAGED_INSTALL_LAYOUT,
-    isTrial: false,
-    changed: [],
-    hasChanges: false,
-  }, { all: allCommands, run: () => Promise.resolve(0) });
+  await prepareHost(
+    {
+      io: withControlCharsEscapedInOutput(io),
+      layout: UNPACKAGED_INSTALL_LAYOUT,
+      isTrial: false,
+      changed: [],
+      hasChanges: false,
+    },
+    { all: allCommands, run: () => Promise.resolve(0) },
+  );
   assertEquals([...io.written.keys()].filter((path) => path.endsWith(".old")), [`${UNIT}.old`]);
   assertEquals(io.written.has(PAGE), true);
 });

@@ -74,10 +74,11 @@ Deno.test("hb stop does not report success while an unfenced node may run the re
 
 Deno.test("if two partitioned nodes accept conflicting commands, the later command wins after the network partition ends", async () => {
   for (
-    const [earlier, later] of [["stop web", "start web"], ["ban web n1", "clear web"], [
-      "unmanage web --no-wait",
-      "manage web",
-    ]] as const
+    const [earlier, later] of [
+      ["stop web", "start web"],
+      ["ban web n1", "clear web"],
+      ["unmanage web --no-wait", "manage web"],
+    ] as const
   ) {
     const rig = Rig.settled({ nodes: 2, ...WEB });
     isolateNode(rig, N2);

@@ -101,10 +101,11 @@ Deno.test("crm_resource --get-parameter prints the real value", async () => {
 
 Deno.test("hb config and its diff redact secrets unless --secrets is given", async () => {
   for (
-    const [line, activeConfig] of [["config", TOML], ["config diff", EMPTY], [
-      "config diff 1 2",
-      TOML,
-    ]] as const
+    const [line, activeConfig] of [
+      ["config", TOML],
+      ["config diff", EMPTY],
+      ["config diff 1 2", TOML],
+    ] as const
   ) {
     assertEquals(secretsIn(await hb(line, { activeConfig })), [], line);
     assertEquals(secretsIn(await hb(`${line} --secrets`, { activeConfig })), secretsIn(TOML), line);

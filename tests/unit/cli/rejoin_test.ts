@@ -18,8 +18,7 @@ import {
 import { fakeIo } from "./fake_io.ts";
 import { fakeShell } from "./fake_shell.ts";
 
-const config = (mode: string): string =>
-  `[cluster]
+const config = (mode: string): string => `[cluster]
 name = "shop"
 ${TWO_NODES}[[resource]]
 name = "db"
@@ -114,11 +113,11 @@ Deno.test("hb rejoin discards commits only with a proof for this primary, or wit
 
 Deno.test("hb rejoin skips the rewind only if the primary has all WAL of the stopped server", async () => {
   for (
-    const [own, checkpoint, skips] of [["a50", "1 0/9", true], ["a51", "1 0/9", false], [
-      "a50",
-      undefined,
-      false,
-    ]] as const
+    const [own, checkpoint, skips] of [
+      ["a50", "1 0/9", true],
+      ["a51", "1 0/9", false],
+      ["a50", undefined, false],
+    ] as const
   ) {
     const nodes = [
       localNodeView({ databases: { db: { copy: copy(own), checkpoint } } }),

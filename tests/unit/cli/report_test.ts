@@ -135,10 +135,10 @@ recipients = ["https://127.0.0.1/services/Hush10"]
 `;
 
 for (
-  const [state, file] of [["valid", WITH_COMMANDS], [
-    "broken",
-    `${WITH_COMMANDS}pin = "Hush11`,
-  ]] as const
+  const [state, file] of [
+    ["valid", WITH_COMMANDS],
+    ["broken", `${WITH_COMMANDS}pin = "Hush11`],
+  ] as const
 ) {
   Deno.test(`hb report redacts command arguments and URL paths of a ${state} cluster.toml`, async () => {
     const error =

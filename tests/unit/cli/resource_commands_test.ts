@@ -209,9 +209,12 @@ Deno.test("hb unmanage waits for running operations to finish, but hb manage ret
   const off = await order("unmanage web", {
     documents: [running, unmanaged("start"), unmanaged(null)],
   });
-  assertEquals([off.code, off.printed], [0, [
-    "web is unmanaged after 0.1 s; its monitors keep running",
-  ]]);
+  assertEquals(
+    [off.code, off.printed],
+    [0, [
+      "web is unmanaged after 0.1 s; its monitors keep running",
+    ]],
+  );
   assertEquals(off.requests, [{ kind: "manage", name: "web", on: false }]);
   const again = await order("manage web", { documents: [unmanaged(null), running] });
   assertEquals([again.code, again.printed], [0, ["web is managed again after 50 ms"]]);
@@ -273,9 +276,12 @@ Deno.test("resource commands print the reason if the engine refuses the request"
   const refusal = "There is no resource, group or clone wbe; did you mean web?";
   for (const name of ["start", "stop", "restart", "manage", "unmanage"]) {
     const { code, complaints } = await order(`${name} wbe`, { documents: [running], refusal });
-    assertEquals([code, complaints], [1, [
-      `Cannot ${name} wbe: there is no resource, group or clone wbe; did you mean web?`,
-    ]]);
+    assertEquals(
+      [code, complaints],
+      [1, [
+        `Cannot ${name} wbe: there is no resource, group or clone wbe; did you mean web?`,
+      ]],
+    );
   }
 });
 
@@ -335,9 +341,12 @@ Deno.test("hb failcount filters by resource, group and node, and rejects an unkn
     "there are no failures",
   ]);
   const unknown = await order("failcount nginy", { documents: [failed] });
-  assertEquals([unknown.code, unknown.complaints], [1, [
-    "Cannot show fail counts: there is no resource, group or clone nginy; did you mean nginx?",
-  ]]);
+  assertEquals(
+    [unknown.code, unknown.complaints],
+    [1, [
+      "Cannot show fail counts: there is no resource, group or clone nginy; did you mean nginx?",
+    ]],
+  );
 });
 
 Deno.test("hb start fails immediately if a dependency is disabled", async () => {
@@ -345,7 +354,10 @@ Deno.test("hb start fails immediately if a dependency is disabled", async () => 
     units: [web([reportOnNode(n1, "stopped"), reportOnNode(n2, "stopped")], { lacks: "dbs" })],
   });
   const { code, complaints } = await order("start web", { documents: [lacking] });
-  assertEquals([code, complaints], [1, [
-    "Cannot start web: it depends on dbs, which is disabled; first run: hb start dbs",
-  ]]);
+  assertEquals(
+    [code, complaints],
+    [1, [
+      "Cannot start web: it depends on dbs, which is disabled; first run: hb start dbs",
+    ]],
+  );
 });

@@ -28,10 +28,10 @@ Deno.test("hb check warns of a configuration that loses a known service's data o
     const runTool = () =>
       Promise.resolve({ status: 0, output: `data /srv/a\nmounted /srv ${type} a` });
     const found = await adviseOnServices(parsed, asNodeName("n1"), "c.toml", { runTool });
-    assertEquals([parsed.config !== null, ...found.map(({ message }) => message.split(":")[0])], [
-      true,
-      ...expected,
-    ]);
+    assertEquals(
+      [parsed.config !== null, ...found.map(({ message }) => message.split(":")[0])],
+      [true, ...expected],
+    );
   }
 });
 

@@ -141,8 +141,7 @@ Deno.test("hb setup writes the choice of protection, and none for a web server",
   }
 });
 
-const fileWith = (agent: string, more = "", members = '"db"'): string =>
-  `[cluster]
+const fileWith = (agent: string, more = "", members = '"db"'): string => `[cluster]
 name = "c"
 [[node]]
 name = "node1.example.com"
@@ -221,10 +220,10 @@ Deno.test("hb setup --config refuses a disk that can run apart from its service"
 
 Deno.test("a bind mount is as shared as the mount that holds its source", async () => {
   const bound = (source: string, active: readonly string[], standby = active) =>
-    ([[active, "xfs|active|demand|u|1|/dev/sdb"], [
-      standby,
-      `none|inactive|demand|||${source}`,
-    ]] as const)
+    ([
+      [active, "xfs|active|demand|u|1|/dev/sdb"],
+      [standby, `none|inactive|demand|||${source}`],
+    ] as const)
       .map(([holder, state]) =>
         host("data /db/a", ...holder, `bind db.mount|${source}`, `required db.mount|${state}|/db`)
       );

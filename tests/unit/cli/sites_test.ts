@@ -71,11 +71,10 @@ Deno.test("a dual-stack site with its application and check takes three commands
   assertEquals(
     ["blog-vip", "blog-vip2"].map((id) => resourceOf(rig, id)!)
       .map(({ check, params }) => [check?.http, check?.host, params["drain"]]),
-    [["http://192.168.1.101/up", "blog.test", "90s"], [
-      "http://[fd00::101]/up",
-      "blog.test",
-      "90s",
-    ]],
+    [
+      ["http://192.168.1.101/up", "blog.test", "90s"],
+      ["http://[fd00::101]/up", "blog.test", "90s"],
+    ],
   );
 });
 
@@ -111,8 +110,7 @@ const vip = (name: string, last: number): string =>
   `[[resource]]\nname = "${name}"\nagent = "hb:vip"\nparams = { address = "192.168.1.${last}/24" }\n`;
 
 /** The simulator prints its file, which then has neither stateless members nor `[vip]`. */
-const fileWith = (members: readonly string[], more: string): string =>
-  `[cluster]
+const fileWith = (members: readonly string[], more: string): string => `[cluster]
 name = "web"
 ${TWO_NODES}
 [[group]]
@@ -133,18 +131,19 @@ ${more}`;
 const SECOND = `[[group]]\nname = "blog"\nmembers = ["new"]\n${vip("new", 101)}`;
 
 /** The constraints of 0.9.0's `hb service add`. */
-const tie = (service: string): string =>
-  `[[colocation]]\nresource = "blog"\nwith = "${service}"\ninfluence = false
+const tie = (
+  service: string,
+): string => `[[colocation]]\nresource = "blog"\nwith = "${service}"\ninfluence = false
 [[order]]\nfirst = "${service}"\nthen = "blog"\nkind = "optional"\n`;
 
 const without = (text: string, ...names: readonly string[]) =>
   parseConfig(unwrapOrAbort(removeConfigObjects(names)(text)), "c.toml");
 
 Deno.test("the first address can be removed beside its successor, and only then", () => {
-  const cases = [[fileWith(["new"], vip("new", 101)), "web"], [
-    fileWith([], SECOND + tie("nginx")),
-    "blog",
-  ]] as const;
+  const cases = [
+    [fileWith(["new"], vip("new", 101)), "web"],
+    [fileWith([], SECOND + tie("nginx")), "blog"],
+  ] as const;
   for (const [text, group] of cases) {
     const { config, problems } = without(text, "vip");
     assertEquals(problems.filter(({ severity }) => severity === "error"), []);

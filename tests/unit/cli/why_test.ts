@@ -60,10 +60,7 @@ Deno.test("hb why TIME explains the incident nearest that time, and hb why RESOU
   }
   assertMatch((await why("10m")).output, /db runs on n1 again/);
   const { code, complaints } = await why("wbe");
-  assertEquals([code, complaints], [
-    1,
-    "No failure or move of wbe is recorded on n1",
-  ]);
+  assertEquals([code, complaints], [1, "No failure or move of wbe is recorded on n1"]);
 });
 
 Deno.test("hb why finds a group's events in the history file of a node that was not the DC", async () => {

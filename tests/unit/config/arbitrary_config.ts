@@ -105,25 +105,31 @@ const RECURRING = {
 };
 
 /** The meta attributes that resources, groups, clones and [defaults] share. */
-const meta: fc.Arbitrary<ResourceMetaAttributes> = fc.record({
-  priority: fc.constantFrom(0, 10, -1_000_000, 1_000_000),
-  critical: fc.boolean(),
-  targetRole: fc.constantFrom("started", "stopped"),
-  managed: fc.boolean(),
-  maintenance: fc.boolean(),
-  requires: fc.constantFrom("nothing", "quorum", "fencing"),
-  multipleActive: fc.constantFrom("stop_start", "block", "stop_only", "stop_unexpected"),
-  allowMigrate: fc.boolean(),
-  allowUnhealthyNodes: fc.boolean(),
-}, { requiredKeys: [] });
+const meta: fc.Arbitrary<ResourceMetaAttributes> = fc.record(
+  {
+    priority: fc.constantFrom(0, 10, -1_000_000, 1_000_000),
+    critical: fc.boolean(),
+    targetRole: fc.constantFrom("started", "stopped"),
+    managed: fc.boolean(),
+    maintenance: fc.boolean(),
+    requires: fc.constantFrom("nothing", "quorum", "fencing"),
+    multipleActive: fc.constantFrom("stop_start", "block", "stop_only", "stop_unexpected"),
+    allowMigrate: fc.boolean(),
+    allowUnhealthyNodes: fc.boolean(),
+  },
+  { requiredKeys: [] },
+);
 
 const inheritable: fc.Arbitrary<ResourceMetaAttributes> = fc.tuple(
   meta,
-  fc.record({
-    migrationThreshold: fc.constantFrom(1, 1_000_000),
-    failureTimeout: fc.constantFrom(0, 60_000),
-    stickiness: fc.constantFrom(0, -5, 1_000_000),
-  }, { requiredKeys: [] }),
+  fc.record(
+    {
+      migrationThreshold: fc.constantFrom(1, 1_000_000),
+      failureTimeout: fc.constantFrom(0, 60_000),
+      stickiness: fc.constantFrom(0, -5, 1_000_000),
+    },
+    { requiredKeys: [] },
+  ),
 ).map(([one, other]) => ({ ...one, ...other }));
 
 const capacities = fc.dictionary(
@@ -231,14 +237,17 @@ const units = (ids: readonly string[], nodes: readonly NodeName[]): fc.Arbitrary
 
 const CLONE: fc.Arbitrary<ResourceMetaAttributes> = fc.tuple(
   inheritable,
-  fc.record({
-    promotable: fc.boolean(),
-    cloneMin: fc.constantFrom(0, 1),
-    cloneMax: fc.constantFrom(2, 3),
-    interleave: fc.boolean(),
-    notify: fc.boolean(),
-    ordered: fc.boolean(),
-  }, { requiredKeys: [] }),
+  fc.record(
+    {
+      promotable: fc.boolean(),
+      cloneMin: fc.constantFrom(0, 1),
+      cloneMax: fc.constantFrom(2, 3),
+      interleave: fc.boolean(),
+      notify: fc.boolean(),
+      ordered: fc.boolean(),
+    },
+    { requiredKeys: [] },
+  ),
   fc.constantFrom({}, { globallyUnique: true, cloneNodeMax: 2 }),
 ).map(([one, two, three]) => ({
   ...one,
@@ -279,10 +288,10 @@ const ALERTS = fc.uniqueArray(
     }),
     fc.record({
       webhook: fc.constantFrom("https://chat.example.org/hooks/x?y=1", "http://[::1]:8065/"),
-      headers: fc.constantFrom<Record<string, string>>({}, {
-        Authorization: 'Bearer "a"',
-        "X-Y": "1",
-      }),
+      headers: fc.constantFrom<Record<string, string>>(
+        {},
+        { Authorization: 'Bearer "a"', "X-Y": "1" },
+      ),
     }),
     fc.record({ mail: fc.constantFrom(["ops@example.org"], ["root", "a+b@c"]) }),
   ).chain((way) =>
@@ -392,20 +401,26 @@ const whole = (
       clones: fc.constant(clones),
       resources: fc.tuple(...ids.map((id) => resource(id, runners, promotable.has(id)))),
       defaults: meta,
-      log: fc.record({
-        file: fc.constant("/var/log/hb.log"),
-        facility: fc.constant("local3"),
-        level: fc.constantFrom("debug", "info", "warning", "error"),
-      }, { requiredKeys: ["level"] }),
-      status: fc.record({
-        listen: fc.record({
-          hostname: fc.constantFrom("127.0.0.1", "0.0.0.0", "::1", "node1.example.org"),
-          port: fc.integer({ min: 1, max: 65535 }),
-        }),
-        hosts: fc.constant(["status.example.org"]),
-        allow: fc.constantFrom(["10.0.0.0/24"], ["10.0.0.1", "fd00::/8"]),
-        tls: fc.constant({ certificate: "/etc/hb/status.crt", key: "/a b" }),
-        tokenFile: fc.constant("/etc/hb/token"),
-      }, { requiredKeys: [] }),
+      log: fc.record(
+        {
+          file: fc.constant("/var/log/hb.log"),
+          facility: fc.constant("local3"),
+          level: fc.constantFrom("debug", "info", "warning", "error"),
+        },
+        { requiredKeys: ["level"] },
+      ),
+      status: fc.record(
+        {
+          listen: fc.record({
+            hostname: fc.constantFrom("127.0.0.1", "0.0.0.0", "::1", "node1.example.org"),
+            port: fc.integer({ min: 1, max: 65535 }),
+          }),
+          hosts: fc.constant(["status.example.org"]),
+          allow: fc.constantFrom(["10.0.0.0/24"], ["10.0.0.1", "fd00::/8"]),
+          tls: fc.constant({ certificate: "/etc/hb/status.crt", key: "/a b" }),
+          tokenFile: fc.constant("/etc/hb/token"),
+        },
+        { requiredKeys: [] },
+      ),
     }),
   }).map(({ times, constraints, rest }) => ({ ...times, ...constraints, ...rest }));

@@ -8,12 +8,15 @@ const text = fc.oneof(
 );
 const source = fc.stringMatching(/^[a-z_]{1,8}$/);
 
-const comparison: fc.Arbitrary<Rule> = fc.record({
-  kind: fc.constant("attribute" as const),
-  attribute: text,
-  operation: fc.constantFrom("lt", "gt", "lte", "gte", "eq", "ne"),
-  type: fc.constantFrom("string", "integer", "number", "version"),
-}, { requiredKeys: ["kind", "attribute", "operation"] }).chain((rule) =>
+const comparison: fc.Arbitrary<Rule> = fc.record(
+  {
+    kind: fc.constant("attribute" as const),
+    attribute: text,
+    operation: fc.constantFrom("lt", "gt", "lte", "gte", "eq", "ne"),
+    type: fc.constantFrom("string", "integer", "number", "version"),
+  },
+  { requiredKeys: ["kind", "attribute", "operation"] },
+).chain((rule) =>
   fc.oneof(
     text.map((value): Rule => ({ ...rule, value })),
     fc.tuple(source, fc.constantFrom("param", "meta"))
@@ -41,9 +44,10 @@ const date: fc.Arbitrary<Rule> = fc.oneof(
     start,
     end: start + length,
   })),
-  fc.record({ hours: range(0, 23), weekdays: range(1, 7), months: range(1, 12) }, {
-    requiredKeys: [],
-  }).filter((spec) => Object.keys(spec).length > 0)
+  fc.record(
+    { hours: range(0, 23), weekdays: range(1, 7), months: range(1, 12) },
+    { requiredKeys: [] },
+  ).filter((spec) => Object.keys(spec).length > 0)
     .map((spec): Rule => ({ kind: "date", operation: "date_spec", spec })),
 );
 

@@ -352,8 +352,10 @@ Deno.test("a prefix that is wider than the host's subnet is reported with both p
     /warning: .* 10.1.0.100\/24, .* \/26, .*hb set resource.vip.params.address 10.1.0.100\/26$/;
   assertMatch(advice("10.1.0.100/24"), expected);
   assertMatch(advice("10.1.0.100/24", [...IN_SMALL_SUBNET, "10.1.0.100/24"]), expected);
-  const readOnLinkRoutes =
-    () => [...subnetOn("eth1", "10.1.0.0/24"), ...subnetOn("eth0", "10.1.0.0/25")];
+  const readOnLinkRoutes = () => [
+    ...subnetOn("eth1", "10.1.0.0/24"),
+    ...subnetOn("eth0", "10.1.0.0/25"),
+  ];
   assertMatch(advice("10.1.0.100/24", IN_SMALL_SUBNET, { readOnLinkRoutes }), expected);
   assertMatch(advice("fd00::100/48"), /address fd00::100\/64$/);
   assertMatch(advice("10.1.0.99 10.1.0.100/24"), /10.1.0.100\/24, .* hb config edit$/);

@@ -20,12 +20,15 @@ const ETCD = (more: string) =>
   `[arbiter]\nkind = "etcd"\nendpoints = ["http://10.9.0.1:2379"]\n${more}`;
 
 Deno.test("if votes, witnesses, links, the quorum policy or the arbiter change, diffConfigs requires all nodes to apply the change together", () => {
-  const both = change({
-    node: { n1: ["votes = 3"], n3: ["witness = true"] },
-    interfaces: ["eth0", "eth1"],
-    cluster: ["wait_for_all = true", 'no_quorum = "freeze"'],
-    more: [ETCD("")],
-  }, { ...BASE, needsProof: true });
+  const both = change(
+    {
+      node: { n1: ["votes = 3"], n3: ["witness = true"] },
+      interfaces: ["eth0", "eth1"],
+      cluster: ["wait_for_all = true", 'no_quorum = "freeze"'],
+      more: [ETCD("")],
+    },
+    { ...BASE, needsProof: true },
+  );
   assertEquals(both.together, [
     "votes of n1 1 -> 3",
     "n3 becomes a witness",
@@ -47,13 +50,16 @@ Deno.test("diffConfigs lists added and removed nodes, and reports a changed node
 });
 
 Deno.test("if options, groups, attributes, monitors or the arbiter's timeout change, diffConfigs lets each node apply the change independently", () => {
-  const { together, atOnce } = change({
-    groups: ["web: vip", "db: nginx"],
-    cluster: ["batch_limit = 3"],
-    node: { n2: ['attributes = { rack = "a" }'] },
-    resource: { vip: ['agent = "ocf:heartbeat:Dummy"', 'monitor = "7s"'] },
-    more: [ETCD('timeout = "300ms"')],
-  }, { ...BASE, more: [ETCD("")] });
+  const { together, atOnce } = change(
+    {
+      groups: ["web: vip", "db: nginx"],
+      cluster: ["batch_limit = 3"],
+      node: { n2: ['attributes = { rack = "a" }'] },
+      resource: { vip: ['agent = "ocf:heartbeat:Dummy"', 'monitor = "7s"'] },
+      more: [ETCD('timeout = "300ms"')],
+    },
+    { ...BASE, more: [ETCD("")] },
+  );
   assertEquals(together, []);
   assertEquals(atOnce, [
     "batch_limit",

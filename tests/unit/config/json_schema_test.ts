@@ -120,9 +120,8 @@ Deno.test("the JSON Schema describes each key, and accepts each value that the k
     assertEquals(valid.filter((value) => !ajv.validate(schema, value)), [], path);
   }
   const { deadtime, no_quorum } = SCHEMA.properties!.cluster!.properties!;
-  assertEquals([deadtime?.default, no_quorum?.default, no_quorum?.enum?.length], [
-    "10s",
-    "stop",
-    5,
-  ]);
+  assertEquals(
+    [deadtime?.default, no_quorum?.default, no_quorum?.enum?.length],
+    ["10s", "stop", 5],
+  );
 });

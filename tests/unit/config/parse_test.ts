@@ -166,10 +166,14 @@ Deno.test("UTF-16 without a byte order mark is refused as not UTF-8", () => {
     BASE.trimStart().replaceAll(/./gs, "$&\0"),
     "cluster.toml",
   );
-  assertEquals([config, problems.map(({ line, column, message }) => [line, column, message])], [
-    null,
-    [[1, 2, "Cannot read this file: it is not UTF-8 text, because it contains a NUL character"]],
-  ]);
+  assertEquals(
+    [config, problems.map(({ line, column, message }) => [line, column, message])],
+    [null, [[
+      1,
+      2,
+      "Cannot read this file: it is not UTF-8 text, because it contains a NUL character",
+    ]]],
+  );
 });
 
 Deno.test("a byte order mark and CRLF line endings do not affect parsing", () => {

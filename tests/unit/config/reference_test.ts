@@ -46,12 +46,18 @@ const BESIDE: Readonly<Record<string, readonly Table[]>> = {
   "[[alert]]": [{}, { command: "/usr/local/bin/alert" }, { webhook: "https://example.org/x7" }],
   "[[resource.operation]]": [{ name: "monitor", interval: "11s" }],
   "[[template.operation]]": [{ name: "monitor", interval: "11s" }],
-  "[resource.check]": [{}, { http: "https://127.0.0.1/" }, { command: ["true"] }, {
-    dns: "127.0.0.1:53",
-  }],
-  "[template.check]": [{}, { http: "https://127.0.0.1/" }, { command: ["true"] }, {
-    dns: "127.0.0.1:53",
-  }],
+  "[resource.check]": [
+    {},
+    { http: "https://127.0.0.1/" },
+    { command: ["true"] },
+    { dns: "127.0.0.1:53" },
+  ],
+  "[template.check]": [
+    {},
+    { http: "https://127.0.0.1/" },
+    { command: ["true"] },
+    { dns: "127.0.0.1:53" },
+  ],
   "[[tag]]": [{ name: "front" }],
   "[[location]]": [
     { node: "node1", score: 100 },
@@ -127,11 +133,10 @@ const BASE: Table = {
     addresses: { node1: "192.168.1.1", node2: "192.168.1.2" },
   }],
   group: [{ name: "web", members: ["vip", "nginx"] }],
-  clone: [{ name: "db", of: "postgresql", promotable: true }, {
-    name: "cache",
-    of: "redis",
-    promotable: true,
-  }],
+  clone: [
+    { name: "db", of: "postgresql", promotable: true },
+    { name: "cache", of: "redis", promotable: true },
+  ],
   template: [{ name: "web-server", agent: "systemd:nginx" }],
   resource: [
     { name: "vip", agent: "hb:vip", params: { address: "192.168.1.100/24" } },

@@ -140,11 +140,10 @@ Deno.test("a template's promotion settings are ignored for a resource that is no
 Deno.test("a setting in [defaults.operation] applies to every operation that supports it", () => {
   const text = BASE.replace("[[group]]", '[defaults.operation]\non_fail = "standby"\n[[group]]');
   const nginx = resource(text, "nginx");
-  assertEquals([nginx?.onFail.start, nginx?.onFail.monitor, nginx?.onFail.stop], [
-    "standby",
-    "standby",
-    undefined,
-  ]);
+  assertEquals(
+    [nginx?.onFail.start, nginx?.onFail.monitor, nginx?.onFail.stop],
+    ["standby", "standby", undefined],
+  );
   assertEquals(nginx?.monitors[0]?.onFail, "standby");
   const timed = BASE.replace("[[group]]", '[defaults.operation]\ntimeout = "40s"\n[[group]]');
   assertEquals(resource(timed, "nginx")?.timeouts, {

@@ -9,10 +9,11 @@ Deno.test("ActiveNodeHistoryFile reads its saved file, and is empty if the file 
     unit: "web",
     spans: [{ from: 1, to: 2, on: ["n1"] }, { from: 5, to: 6, on: null }],
   }];
-  const cases = [[JSON.stringify(seen), seen], ['[{"unit":"web"', []], [
-    '[{"unit":"web"}]',
-    [],
-  ]] as const;
+  const cases = [
+    [JSON.stringify(seen), seen],
+    ['[{"unit":"web"', []],
+    ['[{"unit":"web"}]', []],
+  ] as const;
   try {
     assertEquals(new ActiveNodeHistoryFile(directory).list(), []);
     for (const [text, expected] of cases) {

@@ -86,10 +86,10 @@ Deno.test("a stop that fails or hangs counts only if no server process exists", 
       shutDown: () => Promise.resolve(),
       warn: () => warnings++,
     };
-    assertEquals([await stopUnlessAbsent(run, host, 2), warnings], [
-      exited(status),
-      Number(isAbsent),
-    ]);
+    assertEquals(
+      [await stopUnlessAbsent(run, host, 2), warnings],
+      [exited(status), Number(isAbsent)],
+    );
   }
 
   let isAbsent = false;

@@ -41,10 +41,13 @@ const withDump = (isAppendOnly: boolean) =>
 Deno.test("a Redis replica needs the writes that are older than 5 s", () => {
   const probe = new RedisPositions();
   for (
-    const [second, history, required] of [[1, "a"], [2, "a"], [6, "a", 100], [7, "a", 200], [
-      8,
-      "b",
-    ]] as const
+    const [second, history, required] of [
+      [1, "a"],
+      [2, "a"],
+      [6, "a", 100],
+      [7, "a", 200],
+      [8, "b"],
+    ] as const
   ) {
     const facts = probe.read(info("master", history, 100 * second), 1000 * second as Instant);
     assertEquals(facts.required, required);

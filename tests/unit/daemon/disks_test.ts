@@ -13,8 +13,9 @@ import type { RunUtility } from "../../../src/host/system/utility.ts";
 import { asNodeName, asResourceId } from "../../../src/model/mod.ts";
 import { clusterConfig } from "../../support/cluster_config.ts";
 
-const filesystem = (device: string): string =>
-  `[[resource]]\nname = "fs"\nagent = "ocf:heartbeat:Filesystem"
+const filesystem = (
+  device: string,
+): string => `[[resource]]\nname = "fs"\nagent = "ocf:heartbeat:Filesystem"
   params = { device = "${device}", directory = "/srv", fstype = "ext4" }\n`;
 
 const ABSENT = filesystem("/dev/hb-absent");

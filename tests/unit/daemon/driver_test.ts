@@ -366,10 +366,10 @@ Deno.test("the timer wakes the engine at each successive deadline", () =>
 
 Deno.test("after a stall, the daemon still runs queued pings and queued checks of whether resources could start", () =>
   withDriver((fixture) => {
-    stallBeforeEffects(fixture, [{ kind: "ping" }, {
-      kind: "verifyReadiness",
-      resources: [],
-      isRequested: false,
-    }], []);
+    stallBeforeEffects(
+      fixture,
+      [{ kind: "ping" }, { kind: "verifyReadiness", resources: [], isRequested: false }],
+      [],
+    );
     assertEquals(fixture.log, ["0 datagram", "60000 wake", "ping", "verifyReadiness"]);
   }));

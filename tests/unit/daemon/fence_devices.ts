@@ -91,10 +91,10 @@ export const COMMAND_DEVICES: FenceDeviceKind = {
 
 async function command(dir: string, body: string): Promise<FenceDeviceConfig> {
   await script(`${dir}/bin/switch`, body);
-  return fenceDeviceFor({ kind: "command", command: ["switch"] }, {
-    state: dir,
-    password: "sesame",
-  });
+  return fenceDeviceFor(
+    { kind: "command", command: ["switch"] },
+    { state: dir, password: "sesame" },
+  );
 }
 
 /**
@@ -113,10 +113,10 @@ export const STONITH_PLUGIN_DEVICES: FenceDeviceKind = {
 
 async function plugin(dir: string, body: string): Promise<FenceDeviceConfig> {
   await script(`${dir}/plugins/switch`, body);
-  return fenceDeviceFor({ kind: "stonith", name: "external/switch" }, {
-    state: dir,
-    password: "sesame",
-  });
+  return fenceDeviceFor(
+    { kind: "stonith", name: "external/switch" },
+    { state: dir, password: "sesame" },
+  );
 }
 
 /**

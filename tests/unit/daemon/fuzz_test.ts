@@ -55,9 +55,9 @@ Deno.test("the daemon either loads a randomly corrupted state file or reports it
         const written = new TextDecoder().decode(new TextEncoder().encode(text));
         assert(found.some(([, content]) => content === written));
         if (saved !== null) used += 1;
-        else {assert(problems.some((problem) =>
-            /state\.json.*continuing without it/s.test(problem)
-          ));}
+        else {
+          assert(problems.some((problem) => /state\.json.*continuing without it/s.test(problem)));
+        }
       } finally {
         await Deno.remove(directory, { recursive: true });
       }

@@ -123,17 +123,20 @@ Deno.test("a DRBD resource's options are found among 20,000 resources", async ()
 
 /** Lists the sockets of a host whose /proc/net/udp has these ports. */
 const listUdp = (ports: readonly number[]): ReturnType<typeof readListeningSockets> =>
-  withFiles({
-    tcp: "",
-    ip_local_port_range: "32768\t60999\n",
-    udp: lines(ports.length, (at) => {
-      const port = ports[at]!.toString(16).toUpperCase().padStart(4, "0");
-      return `${at}: 00000000:${port} 00000000:0000 07 0:0 00:0 0 0 0 ${10_000_000 + at} 2 0 0`;
-    }),
-  }, (runTool) =>
-    readListeningSockets(([awk, program = ""], kept) =>
-      runTool([awk, program.replaceAll(/\/proc\/(sys\/net\/ipv4|net)\//g, "./")], kept)
-    ));
+  withFiles(
+    {
+      tcp: "",
+      ip_local_port_range: "32768\t60999\n",
+      udp: lines(ports.length, (at) => {
+        const port = ports[at]!.toString(16).toUpperCase().padStart(4, "0");
+        return `${at}: 00000000:${port} 00000000:0000 07 0:0 00:0 0 0 0 ${10_000_000 + at} 2 0 0`;
+      }),
+    },
+    (runTool) =>
+      readListeningSockets(([awk, program = ""], kept) =>
+        runTool([awk, program.replaceAll(/\/proc\/(sys\/net\/ipv4|net)\//g, "./")], kept)
+      ),
+  );
 
 Deno.test("clients' UDP sockets are omitted, and too many listeners make the ports unknown", async () => {
   const clients = Array.from({ length: 100_000 }, (_, at) => 32_768 + at % 28_232);

@@ -42,10 +42,11 @@ Deno.test("a failed copy blocks the resynchronization of possibly newer writes u
   const { state, writes } = node();
   state.isWritable = false;
   for (
-    const [data, primary] of [["a51", BASE.primary], ["unknown", BASE.primary], [
-      "a50",
-      {},
-    ]] as const
+    const [data, primary] of [
+      ["a51", BASE.primary],
+      ["unknown", BASE.primary],
+      ["a50", {}],
+    ] as const
   ) {
     assertMatch(
       `${await writes.keep({ ...BASE, own: files(data), primary })}`,

@@ -33,10 +33,10 @@ case $input in *action=metadata*) cat ${dir}/metadata ;; esac
 `;
   await Deno.writeTextFile(`${dir}/metadata`, metadataXml);
   await Deno.writeTextFile(`${dir}/bin/fence_test`, body, { mode: 0o755 });
-  return fenceDeviceFor({ kind: "fence", name: "fence_test" }, {
-    ip: "10.0.0.9",
-    password: "sesame",
-  });
+  return fenceDeviceFor(
+    { kind: "fence", name: "fence_test" },
+    { ip: "10.0.0.9", password: "sesame" },
+  );
 }
 
 const calls = async (dir: string): Promise<readonly string[]> =>

@@ -10,8 +10,7 @@ import { eventually } from "../../support/eventually.ts";
 import { HOST, operation } from "../engine/executor/agents.ts";
 
 /** An init script that starts `sleep` as its service. */
-const SCRIPT = (pidFile: string) =>
-  `#!/bin/sh
+const SCRIPT = (pidFile: string) => `#!/bin/sh
 [ "$1" = start ] || exit 0
 sleep 600 >/dev/null 2>&1 &
 echo $! >${pidFile}

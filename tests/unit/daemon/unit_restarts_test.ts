@@ -77,9 +77,8 @@ Deno.test("a busy systemd delays no move for a wrong or missing response", async
       state("activating"),
       { ...operation("monitor"), attempt },
     );
-  assertEquals([await after("status"), await after("timeout"), await after("refused")], [
-    null,
-    null,
-    RESTART,
-  ]);
+  assertEquals(
+    [await after("status"), await after("timeout"), await after("refused")],
+    [null, null, RESTART],
+  );
 });

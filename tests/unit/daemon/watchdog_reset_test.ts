@@ -12,11 +12,10 @@ Deno.test("after a watchdog reset, hb reports the reset only once, and the incid
     return detectWatchdogResetOncePerBoot(runtime, sysfs);
   };
   try {
-    assertEquals([detectWatchdogResetOncePerBoot(runtime, sysfs), bootWith(0), bootWith(1)], [
-      null,
-      null,
-      null,
-    ]);
+    assertEquals(
+      [detectWatchdogResetOncePerBoot(runtime, sysfs), bootWith(0), bootWith(1)],
+      [null, null, null],
+    );
     const reset = bootWith(32);
     assert(reset !== null);
     assertEquals(detectWatchdogResetOncePerBoot(runtime, sysfs), null);

@@ -6,11 +6,10 @@ const MINUTE = 60_000;
 
 Deno.test("Guard returns the work's value, or undefined after an exception or a rejection", async () => {
   const guard = new AsyncGuard(() => 0, () => {});
-  assertEquals([guard.run("a", () => 1), await guard.runAsync("a", () => 2), guard.bugs], [
-    1,
-    2,
-    [],
-  ]);
+  assertEquals(
+    [guard.run("a", () => 1), await guard.runAsync("a", () => 2), guard.bugs],
+    [1, 2, []],
+  );
   assertEquals(guard.run("a", planted), undefined);
   assertEquals(await guard.runAsync("b", planted), undefined);
   assertEquals(await guard.runAsync("c", () => Promise.reject("text")), undefined);

@@ -9,11 +9,10 @@ import {
 const pause = (millis: number) => new Promise((resolve) => setTimeout(resolve, millis));
 
 for (
-  const [kind, start, cancel] of [["timeout", setTimeout, clearTimeout], [
-    "interval",
-    setInterval,
-    clearInterval,
-  ]] as const
+  const [kind, start, cancel] of [
+    ["timeout", setTimeout, clearTimeout],
+    ["interval", setInterval, clearInterval],
+  ] as const
 ) {
   Deno.test(`an overdue ${kind} does not fire if a datagram's handler cancels it first`, async () => {
     const socket = Deno.listenDatagram({ transport: "udp", hostname: "127.0.0.1", port: 0 });

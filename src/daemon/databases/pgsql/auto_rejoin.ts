@@ -67,9 +67,10 @@ export class AutoRejoin {
   /** True while an administrator's `hb rejoin` runs. */
   async #isRejoining(id: ResourceId): Promise<boolean> {
     const args = ["-c", TEST_MUTEX, rejoinMutexOf(this.socket, id)];
-    const outcome = await runProgram({ programs: ["/bin/sh"], args, env: ENV }, {
-      timeout: 10_000,
-    });
+    const outcome = await runProgram(
+      { programs: ["/bin/sh"], args, env: ENV },
+      { timeout: 10_000 },
+    );
     return outcome.kind === "exited" && outcome.status === 1;
   }
 
@@ -80,9 +81,10 @@ export class AutoRejoin {
     if (kind === "rejoin") this.#show(id, REJOIN_RUNNING);
     const last = this.#backoffs.get(keyOf(duty));
     const isRepeated = last !== undefined && bootNow() < last.until + LONGEST_DELAY;
-    const outcome = await runProgram({ programs: [program], args, env: ENV }, {
-      timeout: TIMEOUTS[kind],
-    });
+    const outcome = await runProgram(
+      { programs: [program], args, env: ENV },
+      { timeout: TIMEOUTS[kind] },
+    );
     const problem = describeProgramFailure(outcome, "timed out");
     // An unlock counts like a failure, or a server that keeps crashing would restart without a pause.
     const grows = isRepeated && (problem !== null || kind === "unlock");

@@ -69,19 +69,22 @@ function runStep(
   const libraries = params["pglibs"] ?? "/usr/lib";
   const { OCF_RESKEY_monitor_password: password = "", ...inherited } = agentEnv;
   const timeout: Millis = TIMEOUTS[step];
-  return runProgram({
-    programs: ["/bin/sh"],
-    args: [
-      ...["-c", AS_OWNER, "hb", shellProgram(SCRIPT), "--", owner],
-      ...["hb", step, data, bin, config, logfile, `${links}`],
-      ...[psql, "-XAtqw", "-U", owner, "-d", params["pgdb"] || "template1"],
-      ...host ? ["-h", host] : [],
-    ],
-    env: {
-      ...inherited,
-      PGPORT: port,
-      ...libraries !== "" && { LD_LIBRARY_PATH: libraries },
-      ...step !== "launch" && { PGPASSWORD: password },
+  return runProgram(
+    {
+      programs: ["/bin/sh"],
+      args: [
+        ...["-c", AS_OWNER, "hb", shellProgram(SCRIPT), "--", owner],
+        ...["hb", step, data, bin, config, logfile, `${links}`],
+        ...[psql, "-XAtqw", "-U", owner, "-d", params["pgdb"] || "template1"],
+        ...host ? ["-h", host] : [],
+      ],
+      env: {
+        ...inherited,
+        PGPORT: port,
+        ...libraries !== "" && { LD_LIBRARY_PATH: libraries },
+        ...step !== "launch" && { PGPASSWORD: password },
+      },
     },
-  }, { timeout, signal, sparedMark: newProcessTreeId() });
+    { timeout, signal, sparedMark: newProcessTreeId() },
+  );
 }

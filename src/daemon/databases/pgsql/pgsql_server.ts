@@ -36,10 +36,10 @@ export class PgsqlServer implements Server {
     if (!host || !port || ids === null) return null;
     const [program = "", ...words] = ownCommand();
     const args = [PGSQL_LOGIN_OPTION, `${ids.uid}`, `${ids.gid}`, host, port, owner, database];
-    const outcome = await runProgram({ programs: [program], args: [...words, ...args], env: ENV }, {
-      timeout: 2 * TIMEOUT,
-      keep: "stdout",
-    });
+    const outcome = await runProgram(
+      { programs: [program], args: [...words, ...args], env: ENV },
+      { timeout: 2 * TIMEOUT, keep: "stdout" },
+    );
     const result = outcome.kind === "exited" ? outcome.output.trim() : "";
     const refusal = refusalOf(result);
     if (refusal === undefined) return null;

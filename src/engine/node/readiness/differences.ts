@@ -60,11 +60,10 @@ export function flawsAmong(
       { kind: isPending ? "deploymentPending" : "deploymentMissed", resource, node, better: other }
     )),
     ...(all.get(node)?.pages ?? []).flatMap(({ resource, failure: detail }): Flaw | [] => {
-      const [better] = [...all].find(([, { pages = [] }]) =>
-        pages.some((one) =>
-          one.resource === resource && one.failure === null
-        )
-      ) ?? [];
+      const [better] =
+        [...all].find(([, { pages = [] }]) =>
+          pages.some((one) => one.resource === resource && one.failure === null)
+        ) ?? [];
       return detail !== null && better ? { kind: "pageFails", resource, node, detail, better } : [];
     }),
   ];
@@ -113,12 +112,13 @@ export function differencesOf(
   const nodes = [...all];
   const closedPorts = own.firewall.flatMap(({ closedIn: zone, resource, protocol, port }) => {
     if (zone === null) return [];
-    const [openOn] = nodes.find(([, { firewall }]) =>
-      firewall.some((one) =>
-        one.closedIn === null && one.resource === resource && one.protocol === protocol &&
-        one.port === port
-      )
-    ) ?? [];
+    const [openOn] =
+      nodes.find(([, { firewall }]) =>
+        firewall.some((one) =>
+          one.closedIn === null && one.resource === resource && one.protocol === protocol &&
+          one.port === port
+        )
+      ) ?? [];
     return openOn === undefined ? [] : [{ resource, protocol, port, zone, openOn }];
   });
   const earlier = nodes.slice(0, nodes.findIndex(([name]) => name === node));

@@ -41,10 +41,11 @@ export function diskConditionsOf(
       const text = formatReasonClause({ kind: "diskBusy", resource, path, holder, users });
       return conditionOf("disk_busy", `Disk busy: ${text}`, { resource });
     }
-    const [held] = pairs.find(([one, other]) =>
-      one.isMounted && one.atStop !== "unmounted" && !other.isMounted && other.unit !== null &&
-      mayBeSameDisk(one, other)
-    ) ?? [];
+    const [held] =
+      pairs.find(([one, other]) =>
+        one.isMounted && one.atStop !== "unmounted" && !other.isMounted && other.unit !== null &&
+        mayBeSameDisk(one, other)
+      ) ?? [];
     if (!held?.unit) {
       return [];
     }

@@ -65,12 +65,14 @@ export function convertAutoFailbackDirective(
   if (directive !== null) {
     if (decider === "CIB") {
       account.needless(directive.statement, "with Pacemaker, stickiness controls failback");
-    } else {cluster.setUnless(
+    } else {
+      cluster.setUnless(
         false,
         "auto_failback",
         directive.value !== false,
         directive.statement,
-      );}
+      );
+    }
   } else if (nice === null && decider === "haresources") {
     cluster.set("auto_failback", true, "not set in ha.cf; Heartbeat's default is legacy");
   }
@@ -88,10 +90,12 @@ export function convertLogDirectives(
   if (file !== null) log.set("file", file.value, file.statement);
   if (debug !== null) {
     if (file === null) log.set("file", debug.value, debug.statement);
-    else {account.needless(
+    else {
+      account.needless(
         debug.statement,
         'hb has a single log file; set level = "debug" for debug messages',
-      );}
+      );
+    }
   }
   const facility = settings.value("logfacility", facilityOf, "a syslog facility such as local0");
   if (facility !== null) {

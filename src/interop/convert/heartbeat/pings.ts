@@ -64,10 +64,10 @@ function setDeadping(
   const { account } = settings;
   const { statement } = configured;
   if (tables.length === 0) return account.needless(statement, "no ping node is configured");
-  const usual = resolvePingIntervalAndDeadping({ interval: null, deadping: null }, {
-    ...times,
-    ...UNSET_TIMES,
-  });
+  const usual = resolvePingIntervalAndDeadping(
+    { interval: null, deadping: null },
+    { ...times, ...UNSET_TIMES },
+  );
   const isEnough = configured.value > 2 * usual.interval;
   const deadping = isEnough ? Math.round(configured.value) : 3 * usual.interval;
   if (!isEnough) {

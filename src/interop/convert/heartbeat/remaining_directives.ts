@@ -45,10 +45,12 @@ export function convertRespawnAndUnmappedDirectives(
   for (const { statement, values } of settings.all("autojoin")) {
     const isNone = /^none$/i.test(values[0] ?? "");
     if (isNone) account.needless(statement, "hb never adds nodes automatically");
-    else {account.left(
+    else {
+      account.left(
         statement,
         "hb does not support autojoin; add a [[node]] for every node that joined automatically",
-      );}
+      );
+    }
   }
   settings.all("respawn").forEach((directive) => convertRespawn(directive, settings, draft));
 }

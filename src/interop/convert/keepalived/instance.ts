@@ -107,11 +107,13 @@ export function readVrrpInstance(
       directives.delete("nopreempt");
       reporter.reportFromTable(each, VRRP_INSTANCE_OMISSION_REASONS);
     } else if (NOTIFY_KEYWORDS.includes(keyword)) notices.push(each);
-    else {reporter.reportFromTable(each, VRRP_INSTANCE_OMISSION_REASONS, [
+    else {
+      reporter.reportFromTable(each, VRRP_INSTANCE_OMISSION_REASONS, [
         ...VALUES,
         ...BLOCKS,
         ...NOTIFY_KEYWORDS,
-      ]);}
+      ]);
+    }
   }
   for (const keyword of INHERITED) {
     const fallback = findGlobalDef(host, `vrrp_${keyword}`);

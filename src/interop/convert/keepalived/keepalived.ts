@@ -103,10 +103,12 @@ function reportRemainingEntries(
       }
     } else if (isOpen(entry) && (lines.length === 0 || args.length > 0)) {
       if (NAMED.includes(keyword)) reporter.refused(entry, "the { … } block is missing");
-      else {reporter.reportFromTable(entry, TOP_LEVEL_OMISSION_REASONS, [
+      else {
+        reporter.reportFromTable(entry, TOP_LEVEL_OMISSION_REASONS, [
           ...NAMED,
           ...GLOBAL_DEFS_OMISSION_REASONS.keys(),
-        ]);}
+        ]);
+      }
     }
     // Report the lines of this block that were not converted. They need manual review, unless the
     // whole block has no effect, such as an unused `vrrp_script`.

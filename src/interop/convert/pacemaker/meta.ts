@@ -43,11 +43,13 @@ export function convertRscAndOpDefaults(configuration: CibConversionTracker): vo
       configuration.set(table, "operation.on_fail", onFail, element);
     } else if (name === "record-pending") {
       configuration.report("needless", element, "hb always shows pending operations");
-    } else {configuration.report(
+    } else {
+      configuration.report(
         "left",
         element,
         `hb does not support ${name} as an operation default`,
-      );}
+      );
+    }
   }
 }
 

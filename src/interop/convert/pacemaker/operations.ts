@@ -141,11 +141,13 @@ export class OperationConverter {
           statements,
           "Pacemaker ignores this setting for this operation",
         );
-      } else {configuration.reportStatements(
+      } else {
+        configuration.reportStatements(
           "left",
           statements,
           `hb does not support this ${key} value for ${name}`,
-        );}
+        );
+      }
     }
   }
 

@@ -106,8 +106,13 @@ export function convertPcsScripts(
   for (const { statement, words, options } of setups) {
     if (hasNodes()) {
       account.left(statement, "the nodes are already defined, so this command was skipped");
-    } else {reporting(account, statement, () =>
-        convertClusterSetup(task, { words: words.slice(2), options }, statement));}
+    } else {
+      reporting(
+        account,
+        statement,
+        () => convertClusterSetup(task, { words: words.slice(2), options }, statement),
+      );
+    }
   }
   if (!hasNodes()) {
     const nodes = guessNodeNamesFromPcsCommands(steps);
@@ -238,10 +243,12 @@ class ScriptRun {
     if (copied !== undefined) this.#files.set(to, [...copied]);
     if (copied !== undefined || ["set", "echo", "printf", "sleep", "rm"].includes(program)) {
       this.#skip(statement);
-    } else {this.account.left(
+    } else {
+      this.account.left(
         statement,
         "this is not a pcs command; check whether the nodes still need it",
-      );}
+      );
+    }
   }
 
   #batch({ statement, words: [, verb, ...rest], output }: Step): void {

@@ -366,7 +366,7 @@ export class Heartbeat3TakeoverHandshake implements GroupOwnershipProtocol {
     this.#conflictSince ??= now;
     if (
       instantAfter(this.#conflictSince, isOrphaned ? UNOWNED_GROUP_DELAY : SPLIT_BRAIN_TIMEOUT) >
-        now
+      now
     ) {
       return;
     }

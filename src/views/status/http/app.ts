@@ -164,10 +164,10 @@ function addProbes(app: StatusHttpApp): void {
     (context) => answer(context, checkQuorateAndRunningUnits(context.var.document)),
   );
   for (
-    const [path, probe] of [["active", checkNodeRunsUnit], [
-      "standby",
-      checkNodeCanTakeOver,
-    ]] as const
+    const [path, probe] of [
+      ["active", checkNodeRunsUnit],
+      ["standby", checkNodeCanTakeOver],
+    ] as const
   ) {
     app.get(`/${path}`, (context) => answer(context, probe(context.var.document, null)));
     app.get(`/${path}/:group`, (context) => {

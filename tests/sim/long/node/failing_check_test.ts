@@ -108,10 +108,13 @@ Deno.test("if a health check failed on the preferred node, hb explain gives that
     initialScheduleInput(rig.daemons.get(n1)!.node.clusterState(rig.now)),
   );
   const place = explainPlacement(simulation, "vip")[0]?.places.find(({ node }) => node === n1);
-  assertEquals([place?.against, place?.takes], [
-    ["n1 is a last resort: the last health check of nginx on n1 failed"],
-    ["a better rank (fix the cause, then run: hb cleanup nginx --node n1)"],
-  ]);
+  assertEquals(
+    [place?.against, place?.takes],
+    [
+      ["n1 is a last resort: the last health check of nginx on n1 failed"],
+      ["a better rank (fix the cause, then run: hb cleanup nginx --node n1)"],
+    ],
+  );
 });
 
 Deno.test("if a health check fails on all nodes but passes again during the failover, the status returns to OK", () => {

@@ -141,8 +141,10 @@ Deno.test("the simulation matches the daemon's plan after a node is fenced", asy
     100,
     (input) =>
       assertSamePlan(
-        withNodes({ ...input, config: { ...input.config, fencing } }, (_, index) =>
-          index === 0 ? lost : {}),
+        withNodes(
+          { ...input, config: { ...input.config, fencing } },
+          (_, index) => index === 0 ? lost : {},
+        ),
       ),
   );
 });

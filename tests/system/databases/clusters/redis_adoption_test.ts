@@ -10,8 +10,7 @@ const OPTIONS = { needs: REDIS_PROGRAMS, rootOnly: true } as const;
 /** The client's own rows are positive. */
 const rowOf = (node: string): number => -Number(node.slice(1));
 
-const saveRow = (node: string): string =>
-  `cd /var/lib/redis
+const saveRow = (node: string): string => `cd /var/lib/redis
 ./redis-server redis.conf &
 until redis-cli -e sadd written ${rowOf(node)}; do kill -0 $!; sleep 0.1; done
 redis-cli shutdown save

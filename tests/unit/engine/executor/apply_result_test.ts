@@ -51,12 +51,10 @@ Deno.test("a probe that cannot be spawned leaves the state unknown and is retrie
 
 Deno.test("if hb cannot spawn the agent for a start, the resource stays stopped and its fail count increases by one", () => {
   const rig = ExecutorRig.idle(A).order("a", "start").end(EXHAUSTED);
-  assertEquals([...stateAndFailcount(rig), ...rig.kinds()], [
-    "stopped",
-    1,
-    "operation",
-    "failures",
-  ]);
+  assertEquals(
+    [...stateAndFailcount(rig), ...rig.kinds()],
+    ["stopped", 1, "operation", "failures"],
+  );
   assertEquals(stateAndFailcount(rig.order("a", "start").end(OK)), ["started", 1]);
 });
 
@@ -92,10 +90,10 @@ Deno.test("if a running resource's agent is no longer executable, the resource s
   assertEquals(rig.of("a").remark, "cannot be monitored: /a is not executable");
   const next = new ExecutorRig([A], rig.executor.saved()).tick().end(BROKEN);
   assertEquals(stateAndFailcount(next), ["started", 0], "a restarted daemon keeps the state");
-  assertEquals([stateAndFailcount(next.tick(10_000).end(OK)), next.of("a").remark], [
-    ["started", 0],
-    null,
-  ]);
+  assertEquals(
+    [stateAndFailcount(next.tick(10_000).end(OK)), next.of("a").remark],
+    [["started", 0], null],
+  );
   assertEquals(stateAndFailcount(rig.order("a", "stop").end(BROKEN)), ["stopFailed", INFINITY]);
   rig.executor.cleanUp(A.id);
   assertEquals(

@@ -36,11 +36,10 @@ const STATUSES = combinations<Pick<HealthCheckStatus, "name" | "state" | "detail
 const ran = (action: FinishedOperationReport["action"], took: number): FinishedOperationReport => (
   { action, took, wall: 100, interval: 0, role: null, status: 0, meaning: "ok", reason: "" }
 );
-const HISTORIES = [[ran("stop", 9000)], [
-  ran("start", 700),
-  ran("promote", 300),
-  ran("stop", 9000),
-]];
+const HISTORIES = [
+  [ran("stop", 9000)],
+  [ran("start", 700), ran("promote", 300), ran("stop", 9000)],
+];
 
 const VERDICTS = combinations<CheckVerdict>({
   status: [null, ...STATUSES],

@@ -100,11 +100,7 @@ Deno.test("if a stop cancels a running start, the resource counts as failed unti
   const rig = ExecutorRig.idle(A).order("a", "start").order("a", "stop");
   assertEquals(rig.cancelled.length, 1);
   rig.end(OK);
-  assertEquals([rig.state("a"), rig.of("a").busy, rig.begun.at(-1)], [
-    "failed",
-    "stop",
-    "stop a",
-  ]);
+  assertEquals([rig.state("a"), rig.of("a").busy, rig.begun.at(-1)], ["failed", "stop", "stop a"]);
   rig.end(OK);
   assertEquals([rig.state("a"), rig.of("a").failcount], ["stopped", 0]);
 });

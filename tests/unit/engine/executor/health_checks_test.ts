@@ -56,12 +56,10 @@ Deno.test("if a health check fails throughout the start timeout, hb counts one f
   assertEquals(summary(answer(rig, FAIL)), ["started", 1, "failing"]);
   assertEquals(summary(answer(rig, FAIL, FAIL, FAIL)), ["started", 1, "failing"]);
   assertEquals([rig.of("a").lastFailure?.reason, rig.of("a").retry?.cause], [REASON, "check"]);
-  assertEquals([...summary(answer(rig, PASS).tick()), rig.of("a").retry], [
-    "started",
-    1,
-    "passing",
-    undefined,
-  ]);
+  assertEquals(
+    [...summary(answer(rig, PASS).tick()), rig.of("a").retry],
+    ["started", 1, "passing", undefined],
+  );
 });
 
 Deno.test("with on_fail set to stop, a start fails if its health check does not pass within the start timeout", () => {
@@ -85,11 +83,10 @@ Deno.test("a single failed health check between passing checks causes no new rep
   const rig = started();
   const { version, savedVersion } = rig.executor;
   answer(rig, PASS, FAIL, PASS, FAIL, PASS);
-  assertEquals([rig.executor.version, rig.executor.savedVersion, rig.events], [
-    version,
-    savedVersion,
-    [],
-  ]);
+  assertEquals(
+    [rig.executor.version, rig.executor.savedVersion, rig.events],
+    [version, savedVersion, []],
+  );
 });
 
 Deno.test("a health check that reaches its `fall` threshold counts as one resource failure, even if a concurrent monitor succeeds", () => {

@@ -117,12 +117,10 @@ Deno.test("each operation has its own fail count, and a failure with on_fail = i
   assertEquals(rig.of("db").failcount, 2);
   const monitors: MonitorConfig[] = [{ interval: 1000, depth: 0, role: null, onFail: "ignore" }];
   const ignored = started(dummyResource("db", { monitors })).tick(1000).end(ERROR);
-  assertEquals([...summary(ignored), ignored.of("db").lastFailure?.status], [
-    "failed",
-    false,
-    0,
-    1,
-  ]);
+  assertEquals(
+    [...summary(ignored), ignored.of("db").lastFailure?.status],
+    ["failed", false, 0, 1],
+  );
 });
 
 Deno.test("with on_fail = block, hb keeps monitoring a failed resource, and counts consecutive monitor failures as one", () => {

@@ -27,9 +27,12 @@ Deno.test("a resource's reload action applies changed parameters without a resta
   const rig = ExecutorRig.busy(VM).configure(changed({ reloadable: "1" }));
   rig.order("vm", "reload");
   const [operation] = rig.running.values();
-  assertEquals([operation?.reloadAs, operation?.resource.params], ["reload-agent", {
-    reloadable: "1",
-  }]);
+  assertEquals(
+    [operation?.reloadAs, operation?.resource.params],
+    ["reload-agent", {
+      reloadable: "1",
+    }],
+  );
   rig.end(OK);
   assertEquals(rig.of("vm").definition, '["vm",{"reloadable":"1"}]');
   assertEquals(rig.of("vm").state, "started");

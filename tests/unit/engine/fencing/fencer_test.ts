@@ -160,10 +160,10 @@ Deno.test("if a fence device has verify = true, fencing succeeds only after a st
   assertEquals(good.results.length, 1);
 
   for (
-    const [answer, reason] of [[done(), "the node is still powered on"], [
-      fails("busy"),
-      "busy",
-    ]] as const
+    const [answer, reason] of [
+      [done(), "the node is still powered on"],
+      [fails("busy"), "busy"],
+    ] as const
   ) {
     const bad = new FencingSimulation(
       [verified],

@@ -191,9 +191,10 @@ Deno.test("a node counts as fenced only after every device of one fencing level 
           for (const { name, action, verify } of whole) {
             const asked = whole.length > 1 ? "off" : action ?? result.action;
             const last = asked === "off" && verify ? "status" : asked;
-            const generation = confirmed.findLast((each) =>
-              each.device === name && each.target === result.target && each.action === last
-            )?.generation ?? -1;
+            const generation =
+              confirmed.findLast((each) =>
+                each.device === name && each.target === result.target && each.action === last
+              )?.generation ?? -1;
             assert(
               generation >= result.generation,
               `${name} ended ${generation}, not ${result.generation}`,

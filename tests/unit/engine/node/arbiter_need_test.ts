@@ -45,9 +45,10 @@ function partition(rig: Rig): () => void {
 Deno.test("in a healthy cluster, nodes poll the arbiter infrequently and do not acquire its vote", () => {
   const rig = settled();
   rig.run(10 * TTL);
-  assertEquals([arbiterRequests(rig, N1), arbiterRequests(rig, N2), voters(rig)], [["read"], [
-    "read",
-  ], []]);
+  assertEquals(
+    [arbiterRequests(rig, N1), arbiterRequests(rig, N2), voters(rig)],
+    [["read"], ["read"], []],
+  );
   assert(rig.effects(N1, "askArbiter").length <= 21);
 });
 

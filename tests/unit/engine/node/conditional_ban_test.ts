@@ -79,10 +79,10 @@ Deno.test("cibadmin -Q does not show a new ban before the other nodes have agree
 
 Deno.test("if a ban's id must be unique, hb accepts a repeat of the same request, but refuses a different ban with that id", () => {
   const rig = Rig.settled({ nodes: 3, ...WEB });
-  assertEquals([submitRequest(rig, N2, onlyOn(N2)), submitRequest(rig, N2, onlyOn(N2))], [
-    null,
-    null,
-  ]);
+  assertEquals(
+    [submitRequest(rig, N2, onlyOn(N2)), submitRequest(rig, N2, onlyOn(N2))],
+    [null, null],
+  );
   assertMatch(submitRequest(rig, N3, onlyOn(N3)) ?? "", /another request/);
 });
 

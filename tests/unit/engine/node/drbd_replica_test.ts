@@ -150,11 +150,11 @@ Deno.test("a change that would lose the record of an outdated replica is refused
     text.replaceAll('"disk"', '"store"').replaceAll('"drbd"', '"block"');
   const all = (text: string): string => names(text).replace('"r0"', '"r1"');
   for (
-    const [edit, isOutdated, isRefused] of [[all, true, true], [names, true, false], [
-      all,
-      false,
-      false,
-    ]] as const
+    const [edit, isOutdated, isRefused] of [
+      [all, true, true],
+      [names, true, false],
+      [all, false, false],
+    ] as const
   ) {
     const rig = settled(true);
     if (isOutdated) await hb(rig, n1, "standby n2");

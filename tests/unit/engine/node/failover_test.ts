@@ -278,9 +278,11 @@ const location = (where: string): string => `[[location]]\nresource = "web"\n${w
 const QUIET: readonly (readonly [string, Partial<ClusterShape>, AdminOrAgentRequest?])[] = [
   ["a cluster of one node", { nodes: 1 }],
   ["a pinned resource", { more: [location('node = "n2"\nscore = "-INFINITY"')] }],
-  ["a pinned resource whose peer is in standby", {
-    more: [location('node = "n2"\nscore = "-INFINITY"')],
-  }, { kind: "standby", node: n2, on: true }],
+  [
+    "a pinned resource whose peer is in standby",
+    { more: [location('node = "n2"\nscore = "-INFINITY"')] },
+    { kind: "standby", node: n2, on: true },
+  ],
   ["a resource that is pinned by a permanent attribute", {
     node: { n1: ['attributes = { site = "a" }'] },
     more: [location('score = "-INFINITY"\nrule = "site ne a"')],

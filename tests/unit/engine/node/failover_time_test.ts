@@ -48,10 +48,11 @@ failsOver("within a monitor interval of a service's death", PAIR, MONITOR, (rig)
 failsOver("within deadtime of a partition of two nodes", PAIR, DEADTIME, isolate);
 failsOver("within deadtime of a partition of three nodes", TRIO, DEADTIME, isolate);
 for (
-  const [cluster, shape] of [["two nodes", PAIR], ["three nodes", TRIO], [
-    "an arbiter",
-    ARBITRATED,
-  ]] as const
+  const [cluster, shape] of [
+    ["two nodes", PAIR],
+    ["three nodes", TRIO],
+    ["an arbiter", ARBITRATED],
+  ] as const
 ) {
   for (const fault of ["crash", "pause"] as const) {
     failsOver(

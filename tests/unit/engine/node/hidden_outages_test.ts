@@ -21,10 +21,10 @@ const site = (): ServiceRig =>
 
 Deno.test("frequent errors on all nodes warn and move nothing, and rare errors do neither", () => {
   for (
-    const [share, status] of [[0.3, /^CLUSTER WARN: Health check fails often/], [
-      0.02,
-      /^CLUSTER OK/,
-    ]] as const
+    const [share, status] of [
+      [0.3, /^CLUSTER WARN: Health check fails often/],
+      [0.02, /^CLUSTER OK/],
+    ] as const
   ) {
     const [rig, random] = [site(), new Random(1)];
     rig.check = () =>

@@ -33,11 +33,14 @@ Deno.test("if timers fire late, hb halves the number of concurrent agents, and r
   note(throttle, 60, 1200);
   note(throttle, 60, 1400);
   assertEquals(concurrencyLimit(throttle, 1400), 1, "never below one");
-  assertEquals([
-    concurrencyLimit(throttle, 2399),
-    concurrencyLimit(throttle, 2400),
-    concurrencyLimit(throttle, 3400),
-  ], [1, 2, 4]);
+  assertEquals(
+    [
+      concurrencyLimit(throttle, 2399),
+      concurrencyLimit(throttle, 2400),
+      concurrencyLimit(throttle, 3400),
+    ],
+    [1, 2, 4],
+  );
 });
 
 Deno.test("if timer delays exceed a threshold, hb logs the longest delay at most once a minute", () => {

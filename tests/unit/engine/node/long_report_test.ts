@@ -32,8 +32,8 @@ for (const { resources, loss } of CASES) {
     const known = () =>
       generationOf() !== before &&
       rig.daemons.get(leader)!.node.lastPlan?.input.nodes.some(({ name, resources }) =>
-          name === other && resources !== null
-        ) === true;
+        name === other && resources !== null
+      ) === true;
     const waited = rig.until(known, 20_000);
     assert(waited !== null, "the node does not join within 20 s");
   });

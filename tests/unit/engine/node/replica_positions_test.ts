@@ -166,11 +166,11 @@ Deno.test("a Redis replica that is behind its new primary's fork is outdated unt
   const fork = { history: "a", position: 600 };
   pair.tell(n1, { isPrimary: true, history: "b", position: 700, fork });
   for (
-    const [history, position, outdated] of [["a", 600, []], ["a", 500, [n2]], [
-      "b",
-      700,
-      [],
-    ]] as const
+    const [history, position, outdated] of [
+      ["a", 600, []],
+      ["a", 500, [n2]],
+      ["b", 700, []],
+    ] as const
   ) {
     pair.tell(n2, { isPrimary: false, history, position, isLinked: history === "b" });
     assertEquals(pair.outdated, outdated);

@@ -144,7 +144,7 @@ rule(
   (c) => c.verdict.kind === "gone",
   ({ verdict, answersPing }) =>
     (verdict.kind === "gone" && verdict.except === "all") ===
-      (answersPing && verdict.evidence === "assumed"),
+    (answersPing && verdict.evidence === "assumed"),
 );
 
 rule(

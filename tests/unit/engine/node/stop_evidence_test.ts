@@ -69,11 +69,10 @@ Deno.test("a restarted daemon stops a resource when its lease expires, even if t
   assertEquals(hostsOf(rig), [N2]);
 });
 
-const MODES = [["maintenance", maintenance(true), maintenance(false)], [
-  "unmanage",
-  manage(false),
-  manage(true),
-]] as const;
+const MODES = [
+  ["maintenance", maintenance(true), maintenance(false)],
+  ["unmanage", manage(false), manage(true)],
+] as const;
 
 for (const [mode, begin, end] of MODES) {
   for (const [safeguard, more] of [["no fencing", []], ["watchdog fencing", WATCHDOG]] as const) {

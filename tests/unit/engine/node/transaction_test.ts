@@ -57,11 +57,14 @@ Deno.test("if cluster.toml was edited manually on one node, hb refuses cluster-w
   cluster.rig.reload(n3, cluster.file(7));
   assertEquals([cluster.change(n1, 1), cluster.change(n3, 1)], ["refused", "refused"]);
   assertEquals(cluster.versions, [0, 0, 7]);
-  assertEquals([cluster.change(n1, 1, { force: true }), cluster.versions], ["committed", [
-    1,
-    1,
-    1,
-  ]]);
+  assertEquals(
+    [cluster.change(n1, 1, { force: true }), cluster.versions],
+    ["committed", [
+      1,
+      1,
+      1,
+    ]],
+  );
   const install = cluster.rig.effects(n3, "file").find((task) => task.action === "install");
   assertEquals(install?.backup, ".before-3");
 });

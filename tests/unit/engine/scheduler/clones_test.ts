@@ -59,9 +59,11 @@ Deno.test("an anonymous instance keeps running while another starts on a better 
 });
 
 Deno.test("a cloned group gets an instance on each node even if it prefers one", () => {
-  const input = tableInput({ ...clonedGroup({}), ...PREFERS_N1 }, {}, {
-    has: { fs: RUNS, db: RUNS },
-  });
+  const input = tableInput(
+    { ...clonedGroup({}), ...PREFERS_N1 },
+    {},
+    { has: { fs: RUNS, db: RUNS } },
+  );
   assertEquals(plan(input), ["start db on n1", "start fs on n1"]);
 });
 
@@ -76,9 +78,11 @@ Deno.test("a cloned group starts in order even if the clone is unordered", () =>
 Deno.test("an instance that cannot stop counts towards node_max", () => {
   const planWith = (limit: number) =>
     plan(
-      tableInput(clone({ unique: true, node_max: limit }), { has: { "db:0": STUCK } }, {
-        standing: "standby",
-      }),
+      tableInput(
+        clone({ unique: true, node_max: limit }),
+        { has: { "db:0": STUCK } },
+        { standing: "standby" },
+      ),
     );
   assertEquals(planWith(1), []);
   assertEquals(planWith(2), ["start db:1 on n1"]);
@@ -112,9 +116,11 @@ Deno.test("a clone's dependent does not restart for an instance that cannot star
 
 Deno.test("an anti-colocation of interleaved clones applies to every instance", () => {
   const colocation = [{ resource: "apps", with: "dbs", score: "-INFINITY" }];
-  const input = tableInput({ ...twoClones({ interleave: true }), colocation }, {
-    has: { db: RUNS },
-  }, { has: { db: RUNS } });
+  const input = tableInput(
+    { ...twoClones({ interleave: true }), colocation },
+    { has: { db: RUNS } },
+    { has: { db: RUNS } },
+  );
   assertEquals(plan(input), []);
   assertEquals(computePlan(input).placements.at(-1)?.node, null);
 });
@@ -138,9 +144,11 @@ Deno.test("no post-stop notification follows a stop that on_fail forbids", () =>
     const monitor = { name: "monitor", interval: "1s", on_fail: policy };
     const tables = { ...clonedGroup({ notify: true }), "resource.operation": [monitor] };
     return computePlan(
-      tableInput(tables, { has: { fs: RUNS, db: failed("monitor") }, standing: "standby" }, {
-        has: { fs: RUNS, db: RUNS },
-      }),
+      tableInput(
+        tables,
+        { has: { fs: RUNS, db: failed("monitor") }, standing: "standby" },
+        { has: { fs: RUNS, db: RUNS } },
+      ),
     ).actions.some(({ meta }) => meta["notify_type"] === "post");
   };
   assertEquals([notifiesWith("block"), notifiesWith("restart")], [false, true]);
@@ -184,18 +192,21 @@ Deno.test("a primary that on_fail only demotes is notified of its successor", ()
   const report = failed("monitor");
   const lastFailure = { ...report.lastFailure!, role: "promoted" } as const;
   const [former] = noticesOf(
-    tableInput(tables, { has: { db: { ...report, lastFailure, promoted: true } } }, {
-      has: { db: RUNS },
-      attributes: { "master-db": "5" },
-    }),
+    tableInput(
+      tables,
+      { has: { db: { ...report, lastFailure, promoted: true } } },
+      { has: { db: RUNS }, attributes: { "master-db": "5" } },
+    ),
   );
   assertEquals(former, "pre-demote post-demote pre-promote post-promote");
 });
 
 Deno.test("a start does not wait for the notification of a blocked stop", () => {
-  const input = tableInput(clonedGroup({ notify: true }), { has: { fs: RUNS, db: STUCK } }, {
-    has: { fs: RUNS },
-  });
+  const input = tableInput(
+    clonedGroup({ notify: true }),
+    { has: { fs: RUNS, db: STUCK } },
+    { has: { fs: RUNS } },
+  );
   assertEquals(plan(input), ["start db on n2"]);
 });
 

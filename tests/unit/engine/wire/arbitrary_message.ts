@@ -141,11 +141,12 @@ const report = fc.record({
     resources: record(resource),
   }),
   gone: fc.array(name),
-  settings: record(fc.record({
-    value: maybe(sentence),
-    stamp: fc.record({ counter, by: name }),
-    user: name,
-  }, { requiredKeys: ["value", "stamp"] })),
+  settings: record(
+    fc.record(
+      { value: maybe(sentence), stamp: fc.record({ counter, by: name }), user: name },
+      { requiredKeys: ["value", "stamp"] },
+    ),
+  ),
   blocked: fc.array(
     fc.record({ unit: name, why: sentence, unsureOf: fc.option(name) }),
   ),

@@ -53,10 +53,10 @@ Deno.test("haveCommonProtocolLevel is true only if two ranges of protocol levels
     const shared = [1, 2, 3, 4, 5, 6, 7].some((level) =>
       [one, other].every(({ lowest, highest }) => lowest <= level && level <= highest)
     );
-    assertEquals([haveCommonProtocolLevel(one, other), haveCommonProtocolLevel(other, one)], [
-      shared,
-      shared,
-    ]);
+    assertEquals(
+      [haveCommonProtocolLevel(one, other), haveCommonProtocolLevel(other, one)],
+      [shared, shared],
+    );
   }));
 });
 

@@ -121,10 +121,10 @@ Deno.test("an encrypted body looks random and differs each time the same message
 });
 
 for (
-  const [kind, datagram] of [["signed", one(codecOf())], [
-    "encrypted",
-    one(encryptingCodec()),
-  ]] as const
+  const [kind, datagram] of [
+    ["signed", one(codecOf())],
+    ["encrypted", one(encryptingCodec())],
+  ] as const
 ) {
   Deno.test(`a datagram is rejected if any byte is changed, removed or appended: ${kind}`, () =>
     checkEachByte(datagram));
@@ -240,10 +240,11 @@ Deno.test("the codec trusts only the peer generation that was accepted last, eve
 Deno.test("the codec discards the content of a message addressed to another node or generation, but still returns its timestamp", () => {
   const receiver = receiverTrustingA();
   const sender = codecOf();
-  const recipients = [{ node: B, generation: 1 }, { node: B, generation: 2 }, {
-    node: A,
-    generation: 1,
-  }];
+  const recipients = [
+    { node: B, generation: 1 },
+    { node: B, generation: 2 },
+    { node: A, generation: 1 },
+  ];
   const results = recipients.map((to) => {
     const [datagram] = written(sender, WANT, to);
     const read = receiver.read(datagram as Uint8Array, ETH0);

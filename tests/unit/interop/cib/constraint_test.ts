@@ -53,8 +53,7 @@ Deno.test("submatches of rsc-pattern replace %1 in the attribute names of a rule
 Deno.test("a CIB's colocation constraint on resource sets or tags expands to colocations between pairs of resources", () => {
   const pairs = (constraints: string) =>
     constraintsOf(constraints).colocations.map((one) => `${one.resource} with ${one.with}`);
-  const sets = (score: string, more = "") =>
-    `<rsc_colocation id="x" score="${score}">
+  const sets = (score: string, more = "") => `<rsc_colocation id="x" score="${score}">
       <resource_set id="s1" ${more}><resource_ref id="a"/><resource_ref id="b"/></resource_set>
       <resource_set id="s2"><resource_ref id="c"/><resource_ref id="cl"/></resource_set>
     </rsc_colocation>`;
@@ -106,8 +105,8 @@ Deno.test("a resource set overrides the score of a location constraint, which en
     <resource_set id="s1" score="7"><resource_ref id="a"/></resource_set>
     <resource_set id="s2"><resource_ref id="b"/><resource_ref id="ghost"/><resource_ref id="c"/>
     </resource_set></rsc_location>`);
-  assertEquals(locations.map(({ resource, where }) => [resource, where.score]), [["a", 7], [
-    "b",
-    5,
-  ]]);
+  assertEquals(locations.map(({ resource, where }) => [resource, where.score]), [
+    ["a", 7],
+    ["b", 5],
+  ]);
 });

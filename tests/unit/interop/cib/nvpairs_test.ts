@@ -17,8 +17,7 @@ Deno.test("the attribute set with the higher score wins, or the later set if the
 });
 
 Deno.test("an attribute set applies only if its rule is true", () => {
-  const rule = (operation: string) =>
-    `<rule id="r"><date_expression id="d" operation="${operation}"
+  const rule = (operation: string) => `<rule id="r"><date_expression id="d" operation="${operation}"
       start="2023-01-01" end="2023-01-01"/></rule>`;
   assertEquals(paramOf(set(rule("gt") + pair("late"), 'score="9"') + set(pair("else"))), "late");
   assertEquals(paramOf(set(rule("lt") + pair("early"), 'score="9"') + set(pair("else"))), "else");

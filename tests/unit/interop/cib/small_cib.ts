@@ -31,8 +31,9 @@ export const metaAttributesXml = (pairs: string): string =>
 export const dummyPrimitiveXml = (id: string, content = ""): string =>
   `<primitive id="${id}" class="ocf" provider="pacemaker" type="Dummy">${content}</primitive>`;
 
-export const cibXml = (parts: CibParts): string =>
-  `<cib validate-with="${parts.schema ?? "pacemaker-3.7"}" crm_feature_set="3.16.1"
+export const cibXml = (
+  parts: CibParts,
+): string => `<cib validate-with="${parts.schema ?? "pacemaker-3.7"}" crm_feature_set="3.16.1"
       have-quorum="1" dc-uuid="1" execution-date="${NOW}">
     <configuration>
       <crm_config><cluster_property_set id="cib-bootstrap-options">
@@ -113,8 +114,7 @@ export const nodeState = (
   state: string,
   histories = "",
   transient = "",
-): string =>
-  `<node_state id="${node}" uname="node${node}" ${state}>
+): string => `<node_state id="${node}" uname="node${node}" ${state}>
     <transient_attributes id="${node}"><instance_attributes id="status-${node}">
       ${nvpairs(transient)}
     </instance_attributes></transient_attributes>

@@ -197,10 +197,10 @@ Deno.test("crm configure puts each fence device on a separate fencing level unle
   assertEquals(levelsOf(text, "n2"), "1:A:2 2:b:n2 3:c:n2");
   assertEquals(after(...steps, "delete a b c"), BASE);
   const narrowed = after(PDUS, set("params", "a", { pcmk_host_list: "n2", pcmk_delay_max: "5" }));
-  assertEquals([at(narrowed, "fence/a/nodes"), at(narrowed, "fence/a/random_delay")], [
-    { n2: "2" },
-    "5s",
-  ]);
+  assertEquals(
+    [at(narrowed, "fence/a/nodes"), at(narrowed, "fence/a/random_delay")],
+    [{ n2: "2" }, "5s"],
+  );
   const banned = after(PDUS, set("params", "a", { pcmk_host_list: "n2" }), "location l a -inf: n2");
   assertEquals(at(banned, "fence/a/from"), ["n1"]);
 });
@@ -295,8 +295,8 @@ Deno.test("converted storage fence devices keep their unfencing setting and each
 
 Deno.test("for a cluster-glue fence device, `port` is converted to a plugin parameter, not to a node's plug", () => {
   const text = after("primitive pdu stonith:apcmastersnmp ipaddr=a port=161");
-  assertEquals([at(text, "fence/pdu/params/port"), at(text, "fence/pdu/nodes")], [
-    "161",
-    undefined,
-  ]);
+  assertEquals(
+    [at(text, "fence/pdu/params/port"), at(text, "fence/pdu/nodes")],
+    ["161", undefined],
+  );
 });

@@ -62,8 +62,7 @@ Deno.test("Heartbeat's files get the opt-out only without STONITH, and only for 
   assertNotMatch(convert({ haresources: "n1 mysql\nn2 redis\n" }).config, /\[fencing\]/);
 });
 
-const keepalived = (service: string): string =>
-  `vrrp_instance VI {
+const keepalived = (service: string): string => `vrrp_instance VI {
   interface eth0
   virtual_router_id 7
   virtual_ipaddress {

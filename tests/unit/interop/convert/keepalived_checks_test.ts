@@ -7,11 +7,10 @@ const script = (more = ""): string => `vrrp_script c { script /bin/true, ${more}
 Deno.test("after conversion from keepalived, the virtual IP moves back to the preferred node only after that node's check has passed", () => {
   for (const weight of ["", "weight 20", "weight -20"]) {
     const { activeAfter, remarks } = converted("script", script(weight));
-    assertEquals([activeAfter("b", { b: 1 }), activeAfter("b", { a: 1, b: 1 }), remarks], [
-      "b",
-      "a",
-      "",
-    ]);
+    assertEquals(
+      [activeAfter("b", { b: 1 }), activeAfter("b", { a: 1, b: 1 }), remarks],
+      ["b", "a", ""],
+    );
   }
 });
 
@@ -31,10 +30,10 @@ Deno.test("if two hosts' keepalived checks differ in weight or command, hb conve
   const { activeAfter } = converted("script", script("weight 5"), script("weight 50"));
   assertEquals(activeAfter("a", { a: 1, b: 1 }), "b");
   const { params } = converted("script", script(), "vrrp_script c { script /bin/false }");
-  assertEquals(params, [{ command: "/bin/true", default_user: "keepalived_script" }, {
-    command: "/bin/false",
-    default_user: "keepalived_script",
-  }]);
+  assertEquals(params, [
+    { command: "/bin/true", default_user: "keepalived_script" },
+    { command: "/bin/false", default_user: "keepalived_script" },
+  ]);
 });
 
 Deno.test("a converted keepalived track_file adds its value to the node's priority, and bans the node if the value is missing or very low", () => {

@@ -8,8 +8,7 @@ import { KEEPALIVED_KEYWORDS } from "./keepalived_keywords.ts";
 type Section = keyof typeof KEEPALIVED_KEYWORDS;
 type Additions = Partial<Record<Section | "vip" | "nic", string>>;
 
-const fileOf = (more: Additions, priority: number): string =>
-  `global_defs {
+const fileOf = (more: Additions, priority: number): string => `global_defs {
   router_id lb
   ${more.global_defs ?? ""}
 }
@@ -200,9 +199,10 @@ Deno.test("hb convert turns preempt_delay into failback_delay, except with nopre
   assertEquals(delayOf("state MASTER\npreempt_delay 300"), 4000);
   assertEquals(delayOf("nopreempt\npreempt_delay 300"), null);
   for (const preferred of ["preempt_delay 5", ""]) {
-    const { config, problems } = converted({ vrrp_instance: preferred }, {
-      vrrp_instance: "preempt_delay 9",
-    });
+    const { config, problems } = converted(
+      { vrrp_instance: preferred },
+      { vrrp_instance: "preempt_delay 9" },
+    );
     assertEquals(config?.failbackDelay, 9000);
     assertStringIncludes(problems.join(), "one failback_delay for all resources");
   }

@@ -51,8 +51,7 @@ function converted(
  * inside the `vrrp_instance` block and `outside` before it.
  */
 function pair(more: string, outside = ""): Converted {
-  const host = (state: string, priority: number) =>
-    `${outside}
+  const host = (state: string, priority: number) => `${outside}
     vrrp_instance VI_1 {
       state ${state}
       interface eth0
@@ -108,8 +107,7 @@ Deno.test("hb convert uses the local host's name for a keepalived.conf only if t
 });
 
 Deno.test("each host's unicast address is inferred from unicast_src_ip and the peer lists", () => {
-  const file = (own: string, ...peers: readonly string[]) =>
-    `vrrp_instance V {
+  const file = (own: string, ...peers: readonly string[]) => `vrrp_instance V {
     interface eth0
     virtual_router_id 1
     ${own}
@@ -144,8 +142,7 @@ Deno.test("if keepalived.conf lacks a required value, hb convert writes a placeh
 });
 
 Deno.test("a keepalived track_script converts to a location score if it has a weight, and to a ban otherwise", () => {
-  const script = (weight: string) =>
-    `vrrp_script chk { script "killall -0 haproxy"
+  const script = (weight: string) => `vrrp_script chk { script "killall -0 haproxy"
     interval 2
     fall 3
     ${weight}
@@ -199,8 +196,7 @@ Deno.test("hb convert turns keepalived's track_process, track_file and track_int
 });
 
 Deno.test("a track_interface entry in one host's keepalived.conf converts to a location rule for that host only", () => {
-  const host = (nic: string, priority: number) =>
-    `vrrp_instance V {
+  const host = (nic: string, priority: number) => `vrrp_instance V {
     interface ${nic}
     priority ${priority}
     virtual_ipaddress { 10.0.0.9/24 }

@@ -12,10 +12,13 @@ import type { ClusterConfig } from "../../../../src/model/mod.ts";
 
 const SETUP = "pcs cluster setup shop --start n2 addr=10.0.0.2 n1 addr=10.0.0.1";
 const CREATE = "pcs resource create a App";
-const AGENTS = new Map([["App", [{ name: "ocf:test:App", metadata: null }]], ["stonith:fence_x", [{
-  name: "stonith:fence_x",
-  metadata: null,
-}]]]);
+const AGENTS = new Map([
+  ["App", [{ name: "ocf:test:App", metadata: null }]],
+  ["stonith:fence_x", [{
+    name: "stonith:fence_x",
+    metadata: null,
+  }]],
+]);
 
 const converted = (text: string): ConfigConversionResult =>
   convertConfigFiles([{ name: "setup.sh", text }], (count) => new Uint8Array(count), null, AGENTS);

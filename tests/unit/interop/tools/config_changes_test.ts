@@ -31,11 +31,11 @@ Deno.test("Pacemaker's commands edit cluster.toml", async () => {
     ] as const
   ) {
     const { edited, asked, hb } = await callTool(typed);
-    assertEquals([readTomlValue(edited ?? TOOL_CONFIG, path.split(".")), asked, hb], [
-      value,
-      [],
-      [],
-    ], typed);
+    assertEquals(
+      [readTomlValue(edited ?? TOOL_CONFIG, path.split(".")), asked, hb],
+      [value, [], []],
+      typed,
+    );
   }
   assertEquals(
     (await callTool("crm configure rsc_defaults migration-threshold=3")).edited,

@@ -4,13 +4,19 @@ import { fakeIo } from "../../cli/fake_io.ts";
 import { statusDocumentOf } from "../status/documents.ts";
 import { TWO_NODES } from "../../../support/cluster_config.ts";
 
-const operation = (id: string, task: string, interval: number, rc: number) =>
-  `<lrm_rsc_op id="${id}" operation="${task}" interval="${interval}" rc-code="${rc}" call-id="1"
+const operation = (
+  id: string,
+  task: string,
+  interval: number,
+  rc: number,
+) => `<lrm_rsc_op id="${id}" operation="${task}" interval="${interval}" rc-code="${rc}" call-id="1"
     op-status="0" operation_key="${id}" transition-key="1:1:${rc}:u"
     transition-magic="0:${rc};1:1:${rc}:u" op-digest="f2317cad3d54cec5d7d7aa7d0bf35cf8"/>`;
 
-const state = (id: number, scenario: string) =>
-  `<node_state id="${id}" uname="node${id}" in_ccm="true" crmd="online" join="member"
+const state = (
+  id: number,
+  scenario: string,
+) => `<node_state id="${id}" uname="node${id}" in_ccm="true" crmd="online" join="member"
     expected="member"><lrm id="${id}"><lrm_resources>
     <lrm_resource id="web" class="ocf" provider="pacemaker" type="Dummy">${scenario}</lrm_resource>
     </lrm_resources></lrm></node_state>`;
@@ -117,8 +123,7 @@ Deno.test("if a failed stop blocks a resource, hb explain says that blocked reso
 });
 
 /** The configuration of the cluster in `documents.ts`, which runs vip and nginx on n1. */
-const tomlOf = (monitor: string): string =>
-  `[cluster]
+const tomlOf = (monitor: string): string => `[cluster]
 name = "shop"
 keys = "/keys"
 ${TWO_NODES}[[group]]
@@ -182,11 +187,14 @@ Deno.test("hb simulate fails and prints the cycle if the actions form an orderin
   };
   const io = fakeIo({ files });
   const code = await main(["simulate", "--cib", "/c.xml", "--node-standby", "node1"], io);
-  assertEquals([code, io.complaints], [1, [
-    "Cannot execute this transition: its actions form an ordering cycle " +
-    "(start web on node2 after start db on node2 after start web on node2); check for an order constraint " +
-    "that contradicts a group or another order constraint",
-  ]]);
+  assertEquals(
+    [code, io.complaints],
+    [1, [
+      "Cannot execute this transition: its actions form an ordering cycle " +
+      "(start web on node2 after start db on node2 after start web on node2); check for an order constraint " +
+      "that contradicts a group or another order constraint",
+    ]],
+  );
 });
 
 Deno.test("hb explain shows how to move a resource whose current node has a score of INFINITY", async () => {

@@ -71,11 +71,12 @@ Deno.test("a node sends alerts for its own operations, except successful monitor
 });
 
 Deno.test("a failed monitor's alert has its interval and OCF exit status", () => {
-  const cases = [["ocf:test:db", 7, "7"], ["ocf:test:db", 6, "6"], ["lsb:db", 3, "7"], [
-    "lsb:db",
-    4,
-    "1",
-  ]] as const;
+  const cases = [
+    ["ocf:test:db", 7, "7"],
+    ["ocf:test:db", 6, "6"],
+    ["lsb:db", 3, "7"],
+    ["lsb:db", 4, "1"],
+  ] as const;
   const monitors = [{ interval: 5000, depth: 0, role: null }];
   for (const [name, status, rc] of cases) {
     const rig = new ExecutorRig([dummyResource("db", { agent: resource(name).agent, monitors })]);

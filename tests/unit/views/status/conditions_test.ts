@@ -110,17 +110,25 @@ const CASES: Readonly<Record<CriticalCode, StatusDocument>> = {
       peerView({ attributes: { transient: noCarrier, permanent: {}, utilization: {} } }),
     ],
   }),
-  failover_config_mismatch: onDc({}, {
-    failover: {
-      units: [{
-        unit: web,
-        from: n1,
-        to: null,
-        state: "impossible",
-        obstacles: [{ node: n2, reason: "it differs", remedy: "copy it", isConfigMismatch: true }],
-      }],
+  failover_config_mismatch: onDc(
+    {},
+    {
+      failover: {
+        units: [{
+          unit: web,
+          from: n1,
+          to: null,
+          state: "impossible",
+          obstacles: [{
+            node: n2,
+            reason: "it differs",
+            remedy: "copy it",
+            isConfigMismatch: true,
+          }],
+        }],
+      },
     },
-  }),
+  ),
   node_unclean: onDc({ nodes: [localNodeView(), peerView({ ...LOST, standing: "unclean" })] }),
   wrong_fence_target: onDc({
     fencing: {
@@ -228,9 +236,8 @@ Deno.test("a majority without quorum is critical, unless a node has just joined"
       quorum: { held: false, votes: 1, of, waitsFor: [] },
       nodes: [localNodeView(), peerView({ heardFor })],
     })).map(({ code }) => code);
-  assertEquals([codes(5, 3), codes(10_000, 3), codes(5, 4)], [
-    ["quorum_pending"],
-    ["no_quorum"],
-    ["no_quorum"],
-  ]);
+  assertEquals(
+    [codes(5, 3), codes(10_000, 3), codes(5, 4)],
+    [["quorum_pending"], ["no_quorum"], ["no_quorum"]],
+  );
 });

@@ -30,10 +30,10 @@ const nextOf = (
 const CHANGES = ["nodes", "deadtime"];
 const UNREAD = "the node has not loaded the new configuration. Run there: systemctl reload hb";
 
-const waiting = nextOf({ changes: CHANGES, awaited: [{ node: n3, why: UNREAD }] }, {
-  coordinator: n1,
-  nodes: [localNodeView(), peerView(), peerView({ name: n3 })],
-});
+const waiting = nextOf(
+  { changes: CHANGES, awaited: [{ node: n3, why: UNREAD }] },
+  { coordinator: n1, nodes: [localNodeView(), peerView(), peerView({ name: n3 })] },
+);
 
 Deno.test("if a configuration change is pending, the DC's status shows which nodes have not loaded it and the command to run", async () => {
   assertEquals(texts(waiting), [`Configuration change pending (nodes, deadtime): n3: ${UNREAD}`]);

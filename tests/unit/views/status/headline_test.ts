@@ -96,13 +96,16 @@ const CASES: readonly (readonly [string, StatusDocument, string, string])[] = [
   ],
   [
     "a resolved split brain",
-    statusDocumentOf({}, {
-      ...failover("ready"),
-      events: [{
-        wall: 0,
-        event: { kind: "oneHolder", unit: unitViewOf([]).name, kept: n1, together: 2100 },
-      }],
-    }),
+    statusDocumentOf(
+      {},
+      {
+        ...failover("ready"),
+        events: [{
+          wall: 0,
+          event: { kind: "oneHolder", unit: unitViewOf([]).name, kept: n1, together: 2100 },
+        }],
+      },
+    ),
     "ok",
     "web runs on n1; n2 is ready to take over",
   ],

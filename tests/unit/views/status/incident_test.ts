@@ -95,10 +95,10 @@ Deno.test("the incident summary omits the downtime if the resource started befor
   );
   assertEquals([overlap?.cause?.includes("by alice"), overlap?.downtime], [true, []]);
   const failed = await incidentOf([[5000, DEAD], [5100, operation("start", false)]]);
-  assertEquals([failed?.actions, failed?.downtime], [
-    ["vip failed on n1: start returned 'error'"],
-    [],
-  ]);
+  assertEquals(
+    [failed?.actions, failed?.downtime],
+    [["vip failed on n1: start returned 'error'"], []],
+  );
 });
 
 const STOP = { kind: "action", node: "n2", resource: "vip", action: "stop", because: "of standby" };
@@ -124,9 +124,12 @@ const drainedMove = (drains: boolean, end: string) =>
 
 Deno.test("a long drain belongs to the incident of its move, which has no downtime", async () => {
   const incident = await drainedMove(true, "expired");
-  assertEquals([incident?.from, incident?.isPlanned, incident?.downtime], [900, true, [
-    "web moved with draining, which has no downtime",
-  ]]);
+  assertEquals(
+    [incident?.from, incident?.isPlanned, incident?.downtime],
+    [900, true, [
+      "web moved with draining, which has no downtime",
+    ]],
+  );
   assertEquals(incident?.actions.at(-1)?.startsWith("Draining timed out: hb cut 2"), true);
   for (
     const undrained of [await drainedMove(false, "finished"), await drainedMove(true, "failed")]
@@ -154,10 +157,10 @@ Deno.test("the move before a peer's shutdown is planned, although the peer's eve
 });
 
 Deno.test("a change that a resource agent makes is not planned", async () => {
-  const incident = await incidentOf([[900, { ...STANDBY, user: null }], [
-    1100,
-    operation("start"),
-  ]]);
+  const incident = await incidentOf([
+    [900, { ...STANDBY, user: null }],
+    [1100, operation("start")],
+  ]);
   assertEquals(incident?.isPlanned, false);
 });
 
@@ -170,9 +173,12 @@ Deno.test("a node's death is a new incident, with a downtime, although its earli
     [9100, operation("start")],
     [9200, SERVES],
   ]);
-  assertEquals([incident?.from, incident?.downtime], [6000, [
-    "web was down for up to 3.2s after the last heartbeat from n2",
-  ]]);
+  assertEquals(
+    [incident?.from, incident?.downtime],
+    [6000, [
+      "web was down for up to 3.2s after the last heartbeat from n2",
+    ]],
+  );
 });
 
 Deno.test("if a node's event history is truncated, the incident summary reports that events from that node are missing", async () => {

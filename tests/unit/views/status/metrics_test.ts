@@ -64,17 +64,17 @@ for (const file of ["prometheus-alerts.yml", "grafana.json"]) {
     for (const expression of expressions.map(withoutRecorded)) {
       const names: readonly string[] = expression.match(/\b(hb_\w+|up)\b/g) ?? [];
       const labels = new Set([...ADDED, ...names.flatMap((name) => [...known.get(name) ?? []])]);
-      assertEquals([expression, names.filter((name) => name !== "up" && !known.has(name))], [
-        expression,
-        [],
-      ]);
+      assertEquals(
+        [expression, names.filter((name) => name !== "up" && !known.has(name))],
+        [expression, []],
+      );
       const asked = [...expression.matchAll(/\b(?:by|on) \(([^)]*)\)/g)]
         .flatMap(([, list = ""]) => list.split(", "));
       const chosen = [...expression.matchAll(/(\w+)(?:=|=~|!~)"/g)].map(([, label = ""]) => label);
-      assertEquals([expression, [...asked, ...chosen].filter((label) => !labels.has(label))], [
-        expression,
-        [],
-      ]);
+      assertEquals(
+        [expression, [...asked, ...chosen].filter((label) => !labels.has(label))],
+        [expression, []],
+      );
     }
   });
 }

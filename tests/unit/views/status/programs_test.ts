@@ -19,13 +19,16 @@ const program = (changes: Partial<SupervisedProgramStatus>): SupervisedProgramSt
 const failing = { name: "typo", state: "waits", why: "there is no /x; install it" } as const;
 
 Deno.test("the status lists each [[run]] program, and warns if a program exits three times in a row", () => {
-  const document = statusDocumentOf({}, {
-    programs: [
-      program({}),
-      program({ ...failing, ends: 3 }),
-      program({ name: "once", state: "over", ends: 4, why: "exit status 100" }),
-    ],
-  });
+  const document = statusDocumentOf(
+    {},
+    {
+      programs: [
+        program({}),
+        program({ ...failing, ends: 3 }),
+        program({ name: "once", state: "over", ends: 4, why: "exit status 100" }),
+      ],
+    },
+  );
   assertStringIncludes(
     statusTextOf(document),
     `Supervised Programs ([[run]]) on This Node:

@@ -39,12 +39,10 @@ const silent = peerView({
   because: "silent",
   heardAgo: 12_300,
   worstSilence: 1210,
-  links: [{ link: eth0, up: false, heardAgo: 12_300, gaps: [] }, {
-    link: eth1,
-    up: false,
-    heardAgo: 12_301,
-    gaps: [],
-  }],
+  links: [
+    { link: eth0, up: false, heardAgo: 12_300, gaps: [] },
+    { link: eth1, up: false, heardAgo: 12_301, gaps: [] },
+  ],
 });
 
 const alone = unitViewOf(

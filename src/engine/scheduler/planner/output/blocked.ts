@@ -86,7 +86,8 @@ export function blockedUnits(
       const isForbidden = all.some(({ copies, roleOf }) =>
         !roleOf &&
         copies.some(({ host, parts, seen }) =>
-          host.name === node && parts.some(({ score, kind, reason }) =>
+          host.name === node &&
+          parts.some(({ score, kind, reason }) =>
             score <= -INFINITY && kind !== "soft" && !(reason && reason === seen.ban)
           )
         )

@@ -83,9 +83,8 @@ export function onlyOutdatedReplicas(
     online.some(({ node }) => node === host.name) ||
     roles.some((role) => role.host === host && role.banned !== null && !lacksOnlyScore(role));
   const isRetried = chosen.some(({ host, id }) => {
-    const { promotionBackoff, failures } = input.nodes.find(({ name }) =>
-      name === host.name
-    )?.resources?.[id] ?? {};
+    const { promotionBackoff, failures } =
+      input.nodes.find(({ name }) => name === host.name)?.resources?.[id] ?? {};
     return promotionBackoff && !online.some(({ node }) => node === host.name) &&
       !failures?.some(({ action, count }) => action === "promote" && count >= ATTEMPTS);
   });

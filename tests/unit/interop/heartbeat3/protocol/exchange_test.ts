@@ -128,10 +128,13 @@ Deno.test("parseAuthkeys follows Heartbeat's syntax, and its errors never contai
     ok: true,
     value: {
       signs: 2,
-      keys: new Map<number, HeartbeatAuthkeysEntry>([[1, { method: "crc" }], [2, {
-        method: "sha1",
-        secret: "s3cret",
-      }]]),
+      keys: new Map<number, HeartbeatAuthkeysEntry>([
+        [1, { method: "crc" }],
+        [2, {
+          method: "sha1",
+          secret: "s3cret",
+        }],
+      ]),
     },
   });
   const wrong = [
