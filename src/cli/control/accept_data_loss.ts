@@ -1,4 +1,4 @@
-/** `hb accept-data-loss`: allows the promotion of a replica that may lack writes. */
+/** `hb accept-data-loss`: lets a node serve although its data may lack writes. */
 import {
   describeOutdatedReplica,
   findOutdatedReplica,
@@ -28,7 +28,7 @@ const JOIN_WITHIN: Millis = 15_000;
 export const acceptDataLossCommand: Command = {
   name: "accept-data-loss",
   operands: "RESOURCE NODE",
-  summary: "Allow the promotion of an outdated replica",
+  summary: "Allow an outdated replica, or a node with other data, to serve",
   details:
     "hb does not promote a replica that was stopped or unreachable while a primary ran, or a\n" +
     "database whose data is empty, older than another copy, or not comparable with it. This\n" +
@@ -36,7 +36,8 @@ export const acceptDataLossCommand: Command = {
     "--yes, it only shows what is at stake.\n\n" +
     "The command does not replace fencing, and does not override bans or promotion scores. For\n" +
     "ocf:heartbeat:pgsql it deletes the node's data-status, so that the agent sets a score.\n" +
-    "For the group of a replicated MariaDB, it lets the virtual IP start on NODE.",
+    "For the group of a replicated MariaDB, it lets the virtual IP start on NODE.\n\n" +
+    "For a stopped service with shared data, it makes the data that NODE reaches the valid one.",
   examples: [{ args: "db-clone node2 --yes", purpose: "Continue with the older data on node2" }],
   options: [
     { name: "yes", help: "State that you accept the loss of acknowledged writes" },
@@ -45,13 +46,17 @@ export const acceptDataLossCommand: Command = {
   run: statusDependentCommand(async (given, before, io) => {
     const { operands: [name = "", typed = ""], flags } = given;
     const node = spellNodeName(typed, before.snapshot.nodes);
-    const unit = resolveResourceOperand(name, before)?.unit.name ?? name as UnitName;
-    const what = `promote ${unit} on ${node}`;
+    const view = resolveResourceOperand(name, before)?.unit;
+    const unit = view?.name ?? name as UnitName;
+    const isSingle = view?.clone === null;
+    const what = `${isSingle ? "start" : "promote"} ${unit} on ${node}`;
     if (!flags.has("yes")) {
       const replica = findOutdatedReplica(before.snapshot, unit, node);
       io.printError(
         replica === undefined
-          ? `Cannot ${what}: no such replica is marked as outdated; see hb status`
+          ? isSingle
+            ? `Cannot ${what}: --yes is required, because clients would lose any data that ${node} lacks`
+            : `Cannot ${what}: no such replica is marked as outdated; see hb status`
           : [
             `Cannot ${what}: --yes is required, because ${describeOutdatedReplica(replica)}`,
             `Replication can then overwrite the other nodes' data with that of ${node}.`,
