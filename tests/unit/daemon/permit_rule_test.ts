@@ -80,3 +80,14 @@ Deno.test("the real state of one maintenance does not count in the next", () => 
   maintain(rig, true, null);
   assertEquals(permits(rig), ["granted", "revoked"]);
 });
+
+Deno.test("a manual start needs the group's disk to be on no other node", () => {
+  const service = { phase: "stopped", live: "stopped", elsewhere: "stopped" } as const;
+  const beside = (disk: Partial<Parameters<typeof permitFor>[0][number]>) =>
+    permitFor([service], [{ ...service, ...disk }]);
+  assertEquals(beside({}), "granted");
+  assertEquals(beside({ elsewhere: "running" }), "revoked");
+  assertEquals(beside({ elsewhere: "unknown" }), "revoked");
+  assertEquals(beside({ elsewhere: null }), "revoked");
+  assertEquals(beside({ elsewhere: null, phase: "active" }), "granted");
+});

@@ -2,7 +2,8 @@
  * Decides a resource's permit (`permit.ts`).
  *
  * A resource has its permit while hb starts or runs it here, and never during a stop. Under manual
- * control, as in maintenance, it has the permit if it is known to be stopped on every other node.
+ * control, as in maintenance, it has the permit if it and its disks are known to be stopped on
+ * every other node.
  */
 import type { LocalControl } from "../../../engine/node/mod.ts";
 
@@ -14,8 +15,16 @@ const PRECEDENCE: readonly Permit[] = ["stopping", "granted", "unchanged", "revo
 
 type Facts = Pick<LocalControl, "phase" | "live" | "elsewhere">;
 
-export function permitFor(resources: readonly Facts[]): Permit {
-  const permits = resources.map(decide);
+/** @param disks the mount resources that run on the same node as these. */
+export function permitFor(resources: readonly Facts[], disks: readonly Facts[] = []): Permit {
+  // hb keeps a managed disk where it is.
+  const places = disks.map(({ phase, elsewhere }) =>
+    elsewhere ?? (phase === "active" ? "stopped" : phase === "stopped" ? "running" : "unknown")
+  );
+  const diskElsewhere = (["running", "unknown"] as const).find((one) => places.includes(one));
+  const permits = resources.map((one) =>
+    decide(one.elsewhere === "stopped" ? { ...one, elsewhere: diskElsewhere ?? "stopped" } : one)
+  );
   return PRECEDENCE.find((one) => permits.includes(one)) ?? "revoked";
 }
 

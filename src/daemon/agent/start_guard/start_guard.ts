@@ -161,8 +161,12 @@ export class StartGuards {
     const byId = Map.groupBy(control.map(assume), ({ id }) => resourceIdWithoutInstanceNumber(id));
     const controlOf = ({ id }: GuardedResource): readonly LocalControl[] => byId.get(id) ?? [];
     const byUnit = Map.groupBy(this.#resources, ({ unit }) => unit);
+    const mounts = this.#resources.filter(({ unit }) => unit.endsWith(".mount"));
+    const disksOf = (resources: readonly GuardedResource[]): readonly LocalControl[] =>
+      mounts.filter(({ id }) => resources.some((one) => one.id !== id && one.colocated.has(id)))
+        .flatMap(controlOf);
     this.#permits = new Map(
-      [...byUnit].map(([unit, resources]) => [unit, permitFor(resources.flatMap(controlOf))]),
+      [...byUnit].map(([unit, all]) => [unit, permitFor(all.flatMap(controlOf), disksOf(all))]),
     );
     for (const [unit, permit] of this.#permits) {
       if (permit === "unchanged" || permit === before.get(unit)) continue;
