@@ -223,7 +223,7 @@ export class Executor {
   stopLocally(order: readonly LocalStopOrDemoteStep[], spared: ResourceIdPredicate): boolean {
     const records = [...this.#records.values()].filter(({ id }) => !spared(id));
     for (const [record, action] of nextStopActionsWithoutDc(order, records)) {
-      this.#begin(record, { action, meta: {}, isLocal: true });
+      this.#begin(record, { action, meta: {}, isLocal: true, purpose: "final" });
     }
     return records.every(hasResourceFinishedStopping);
   }

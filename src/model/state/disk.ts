@@ -12,7 +12,12 @@
  */
 import * as v from "valibot";
 import type { ResourceId } from "../names.ts";
-import { brandedNameSchema, type Infer, LENGTH_LIMITED_TEXT_SCHEMA } from "../schema.ts";
+import {
+  brandedNameSchema,
+  type Infer,
+  LENGTH_LIMITED_TEXT_SCHEMA,
+  WHOLE_NUMBER_SCHEMA,
+} from "../schema.ts";
 
 /** Makes hb the child process that finds and ends the users of a disk. */
 export const DISK_USERS_OPTION = "--internal-disk-users";
@@ -33,7 +38,9 @@ export const DISK_SCHEMA = v.object({
   atStop: v.optional(v.picklist(["unmounted", "held", "kept", "busy"]), "held"),
   /** A stop is running that may succeed although the disk stays busy. */
   isInDoubt: v.optional(v.literal(true)),
-  /** The processes that a stop would have to end. They come and go, so no plan depends on them. */
+  /** The first process that a stop would have to end. It can exit at any time, so no plan reads it. */
+  shellPid: v.optional(WHOLE_NUMBER_SCHEMA),
+  /** The names of those processes. */
   strangers: v.optional(LENGTH_LIMITED_TEXT_SCHEMA),
   /** The processes and mounts that keep the disk from being free after a stop, if hb found any. */
   holders: v.optional(LENGTH_LIMITED_TEXT_SCHEMA),
@@ -77,9 +84,9 @@ export function sharingOf(disk: Disk, peers: readonly Disk[]): Sharing {
 }
 
 /**
- * Why the DC has ordered a stop, if the resource may start again on its node. Such a stop succeeds
- * even if the disk stays busy, and the node's report then keeps the resource there. Any other stop
- * fails, so that the node is fenced.
+ * Why a resource stops. After a `restart` or a `planned` stop it may start again on its node. Those
+ * succeed even if the disk stays busy, and the node's report then keeps the resource there. A `final`
+ * stop fails, so that the node is fenced.
  */
-export const STOP_PURPOSES = ["restart", "planned"] as const;
+export const STOP_PURPOSES = ["restart", "planned", "final"] as const;
 export type StopPurpose = typeof STOP_PURPOSES[number];

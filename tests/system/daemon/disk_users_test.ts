@@ -121,3 +121,16 @@ test("a disk stays claimed if its users may get no signal", async () => {
   const { finding, alive } = await play(setup, { request: { grace: null } });
   assertEquals([finding.isClaimed, finding.users[0]?.name, alive], [true, "here", "here"]);
 });
+
+test("a busy mount point keeps the other mounts and the copies", async () => {
+  const setup = `mount $DEV /mnt/d; mount --bind /mnt/d /mnt/e; user here 'cd /mnt/d'
+    user sandbox : unshare --mount --propagation slave`;
+  const { log, finding } = await play(setup, { request: { grace: null } });
+  assertEquals([finding.isClaimed, log], [true, ""]);
+});
+
+test("an idle service in a user namespace only loses its copy", async () => {
+  const setup = "mount $DEV /mnt/d; user sandbox : unshare --mount unshare --user";
+  const { log, finding, alive } = await play(setup, {});
+  assertEquals([finding.isClaimed, alive], [false, "sandbox"], log);
+});

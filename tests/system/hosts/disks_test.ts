@@ -204,6 +204,14 @@ hostScenario("a disk that a unit requires is never mounted twice", {}, async (ho
 
   await step("a move frees a mount resource", movesOffUntidyHost);
 
+  await step("a restart leaves a container its copy of the mount", async () => {
+    for (const user of ["container", "logReader"] as const) await startUser(n1, user);
+    await n1.shell(`hb restart ${GROUP_NAME} &&
+      test -e /proc/$(systemctl show --value -p MainPID container)/root/srv/data/archive`);
+    assertEquals(await survivors(n1), ["container"]);
+    await stopUser(n1, "container");
+  });
+
   await step("a mount resource that has become read-only is mounted again", recoversFromReadOnly);
 
   await step(

@@ -70,7 +70,7 @@ for (const unit of [DISK.unit, null]) {
 
   Deno.test(`a stranger on the ${kind} disk refuses a move before anything stops`, async () => {
     for (const command of ["standby n1", "ban data n1", "move data n2"]) {
-      const rig = pairWith({ unit, isMounted: false }, { unit, strangers: "tar (PID 77)" });
+      const rig = pairWith({ unit, isMounted: false }, { unit, shellPid: 77 });
       assertMatch(await hb(rig, n2, command), /^\[1\].*PID\s+77.*Nothing\s+was\s+changed/s);
       assertEquals(placesIn(rig), [n1]);
       assertMatch(await hb(rig, n2, `${command} --force`), /^\[0\]/);
@@ -97,8 +97,8 @@ Deno.test("only a stop after which the service can return may leave its disk bus
   const crash = (rig: Rig) => rig.host(n1).running.delete(asResourceId("ledger"));
   assertEquals(await purposeOf((rig) => hb(rig, n2, "restart data")), "restart");
   assertEquals(await purposeOf(crash, 3), "restart");
-  assertEquals(await purposeOf(crash), undefined);
-  assertEquals(await purposeOf((rig) => rig.sendInput(n1, { kind: "leave" })), undefined);
+  assertEquals(await purposeOf(crash), "final");
+  assertEquals(await purposeOf((rig) => rig.sendInput(n1, { kind: "leave" })), "final");
 });
 
 Deno.test("a busy disk does not undo a standby that is meant to stop the service", async () => {

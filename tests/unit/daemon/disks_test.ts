@@ -135,16 +135,40 @@ Deno.test("a user of a disk is a stranger unless it may belong to a resource", (
   ];
   const strangers = (agent: string, ...own: User[]): string => {
     const more = [`[[resource]]\nname = "app"\nagent = "${agent}"`];
-    const units = new Map([[asResourceId("app"), ["app.service", "nginx.service"]]]);
+    const units = new Map([[asResourceId("reports"), ["reports.service"]]]);
     return strangersAmong([...others, ...own], clusterConfig({ nodes: 2, more }).resources, units)
       .map(({ name }) => name).join(" ");
   };
   const all = "backup login cron container";
   assertEquals(strangers("systemd:nginx"), all);
   const underTmux = user("app", "/system.slice/app.service", { hasTerminal: true });
-  assertEquals(strangers("systemd:app", underTmux), all);
-  assertEquals(strangers("ocf:heartbeat:oracle", user("app", session, { resource: "app" })), all);
-  // The service may be the container, or run through su.
+  // The service may be the container, run through su, or be a unit that its agent starts.
+  assertEquals(strangers("systemd:app", underTmux), "backup login cron");
+  assertEquals(strangers("lsb:app", underTmux), "backup login cron");
+  assertEquals(
+    strangers("ocf:heartbeat:oracle", user("app", session, { resource: "app" })),
+    "backup login cron",
+  );
   assertEquals(strangers("systemd:app"), "backup login");
-  assertEquals(strangers("ocf:heartbeat:oracle"), "backup login");
+  assertEquals(strangers("ocf:heartbeat:oracle"), "login");
+  // These resources do not stop with the disk.
+  const reports = user("reports", "/system.slice/reports.service");
+  const job = user("job", "/system.slice/hb.service", { isFromHb: true, resource: "job" });
+  assertEquals(strangers("systemd:nginx", reports, job), `${all} reports job`);
+});
+
+Deno.test("the unit file decides whether an active mount is meant to be read-only", async () => {
+  const isReadOnly = async (file: string): Promise<boolean | undefined> => {
+    const shown = "Id=srv.mount\nActiveState=active\nFragmentPath=/u\nWhat=/dev/san\nOptions=ro";
+    const run: RunUtility = (argv) =>
+      Promise.resolve({ status: 0, output: argv[1] === "cat" ? file : shown });
+    const config = clusterConfig({
+      nodes: 2,
+      more: ['[[resource]]\nname = "fs"\nagent = "systemd:srv.mount"'],
+    });
+    const found = await findMounts(config.resources, config, run);
+    return found.ok ? found.value.mounts[0]?.isReadOnly : undefined;
+  };
+  assertEquals(await isReadOnly("[Mount]\nOptions=errors=remount-ro"), false);
+  assertEquals(await isReadOnly("[Mount]\n  Options = noatime,ro\r\n"), true);
 });

@@ -9,7 +9,14 @@ import {
 import { isDrbdDevice } from "./devices.ts";
 import type { Mount } from "./mounts.ts";
 import { isMounted, type LocalDisk } from "./scan.ts";
-import { describeHolders, type Finding, type Target } from "./users/format.ts";
+import {
+  describeHolders,
+  describeUser,
+  type Finding,
+  listOf,
+  type Target,
+  type User,
+} from "./users/format.ts";
 
 const MAX_DISKS = 64;
 
@@ -18,7 +25,7 @@ export type Phase = "starting" | "active" | "stopping" | "stoppingInDoubt" | "le
 
 export class DiskLedger {
   disks: readonly LocalDisk[] = [];
-  strangers: readonly { resource: ResourceId; path: string; names: string }[] = [];
+  strangers: readonly { resource: ResourceId; path: string; users: readonly User[] }[] = [];
   /** Increases with each change that outdates a scan in progress. */
   version: number = 0;
   readonly #phases = new Map<ResourceId, Phase>();
@@ -137,8 +144,8 @@ export class DiskLedger {
   }
 
   reports(): readonly Disk[] {
-    const strangersOf = (resource: ResourceId, path: string): string | undefined =>
-      this.strangers.find((one) => one.resource === resource && one.path === path)?.names;
+    const strangersOf = (resource: ResourceId, path: string): readonly User[] | undefined =>
+      this.strangers.find((one) => one.resource === resource && one.path === path)?.users;
     const disks = this.disks.map((disk) => this.#reportOf(disk));
     // A share is no such disk, but its stop ends processes too.
     const shares = this.strangers
@@ -151,8 +158,10 @@ export class DiskLedger {
       }));
     return [...disks.toSorted((a, b) => Number(!a.unit) - Number(!b.unit)), ...shares]
       .slice(0, MAX_DISKS).map((disk) => {
-        const strangers = strangersOf(disk.resource, disk.path);
-        return strangers === undefined ? disk : { ...disk, strangers };
+        const users = strangersOf(disk.resource, disk.path);
+        return users === undefined
+          ? disk
+          : { ...disk, shellPid: users[0]?.pid, strangers: listOf(users.map(describeUser)) };
       });
   }
 

@@ -186,7 +186,7 @@ async function asConfigured(unit: Properties, run: RunUtility): Promise<Properti
   if (!isMounted || !unit.get("FragmentPath")) return unit;
   const { status, output } = await runForParsing(run, ["systemctl", "cat", "--", unit.get("Id")!]);
   if (status !== 0) return unit;
-  const file = parseSystemdUnitProperties(output);
+  const file = parseSystemdUnitProperties(output.replaceAll(/^[ \t]*(\w+)[ \t]*=[ \t]*/gm, "$1="));
   const options = file.get("Options") ?? "";
   const source = BIND.test(`${options},${file.get("Type")}`) ? file : unit;
   return new Map([...unit, ["Options", options], ["What", source.get("What") ?? ""]]);

@@ -54,9 +54,9 @@ export class DiskStopper {
       if (current !== null && current.number !== device?.number) await watch.scan("quick");
     }
     // A start in place would find the same failed file system.
-    const purpose = await watch.findFault(id) === null ? operation.purpose : undefined;
+    const purpose = await watch.findFault(id) === null ? operation.purpose : "final";
     const stop = { ...operation, purpose };
-    ledger.enter(id, purpose === undefined ? "stopping" : "stoppingInDoubt");
+    ledger.enter(id, mayReturn(stop) ? "stoppingInDoubt" : "stopping");
     watch.publish();
     const outcome = await this.#stopWithDisks(stop, run, path);
     const isLeft = await watch.holdsDisk(id);
@@ -98,10 +98,12 @@ export class DiskStopper {
     disk: LocalDisk | undefined,
   ): Promise<RawAgentRunResult> {
     const { ledger } = this.watch;
-    const target = disk && this.#isLast(disk) && ledger.targetOf(disk.mount) ||
+    // A restart needs no free device, so the containers keep their copies.
+    const isRestart = disk !== undefined && operation.purpose === "restart";
+    const target = disk && !isRestart && this.#isLast(disk) && ledger.targetOf(disk.mount) ||
       { path, device: null };
-    // Filesystem has its own ways with a single mount, such as a forced unmount of a dead share.
-    if (target.device === null && operation.resource.agent.class !== "systemd") return await run();
+    // Filesystem has its own ways with a share, such as a forced unmount of a dead one.
+    if (disk === undefined && operation.resource.agent.class !== "systemd") return await run();
     const released = await this.#release(operation, target, run, disk);
     const [outcome, { left }] = [released.outcome ?? exited(OCF.error), released];
     // A service whose own stop has failed may still be running.
@@ -113,8 +115,9 @@ export class DiskStopper {
         ledger.targetOf(mount)?.device
       );
     // The stop of the device's last resource has the same obstacle, and decides.
-    if (isCovered && operation.purpose !== undefined) return exited(OCF.success);
-    return target.device === null ? outcome : busyOutcome(operation, left);
+    if (isCovered && mayReturn(operation)) return exited(OCF.success);
+    if (isRestart) ledger.noteBusy(disk, left);
+    return target.device === null && !isRestart ? outcome : busyOutcome(operation, left);
   }
 
   /** Stops the mount unit of an unmanaged disk. Returns null if the resource's own result stands. */
@@ -130,8 +133,8 @@ export class DiskStopper {
     const unit = createOneOffOperation({ ...operation.resource, agent }, "stop", UNMOUNT_TIMEOUT);
     const run: Run = () => this.runAgent(unit);
     const [shared, isRestart] = [ledger.targetOf(mount), operation.purpose === "restart"];
-    // A restart needs no free disk. And a disk that may be the node's own may serve the whole host.
-    if (shared === null || isRestart) {
+    // Only a known need to free a disk that is known to be shared justifies a signal.
+    if (shared === null || isRestart || operation.purpose === undefined) {
       if (await isNeeded(mount, this.watch.run)) return null;
       await run();
       if (!isRestart && !await isFree(disk.device?.path ?? "")) ledger.noteBusy(disk, null);
@@ -178,6 +181,9 @@ export const verdictOf = (
   outcome: RawAgentRunResult,
 ): string => interpretAgentOutcome(resource.agent, action, outcome).verdict;
 
+const mayReturn = ({ purpose }: ResourceAgentOperation): boolean =>
+  purpose === "restart" || purpose === "planned";
+
 const isMountAgent = ({ agent }: ResourceConfig): boolean =>
   agent.class === "systemd" ? agent.type.endsWith(".mount") : agent.type === "Filesystem";
 
@@ -187,11 +193,11 @@ const forbidsSignals = ({ params }: ResourceConfig): boolean =>
 
 /** If the resource may return, the stop succeeds, and the report keeps the disk on this node. */
 function busyOutcome(
-  { purpose }: ResourceAgentOperation,
+  operation: ResourceAgentOperation,
   left: Finding,
 ): RawAgentRunResult {
   const reason = `the disk of ${left.path} is still in use: ${
     describeHolders(left) ?? "unknown user"
   }`;
-  return purpose === undefined ? exited(OCF.error, reason) : exited(OCF.success);
+  return mayReturn(operation) ? exited(OCF.success) : exited(OCF.error, reason);
 }

@@ -14,7 +14,6 @@ import {
   colocatedUnits,
   type Disk,
   isBinding,
-  isServiceAgent,
   isWitness,
   type Millis,
   type NodeName,
@@ -30,7 +29,6 @@ import { findWriteFault } from "./read_only.ts";
 import { isFree } from "./release.ts";
 import { isMounted, scanDisks } from "./scan.ts";
 import { type AskKernel, askKernelWith } from "./users/client.ts";
-import { describeUser, listOf } from "./users/format.ts";
 import { strangersAmong } from "./users/strangers.ts";
 
 const PART = "the disk scan";
@@ -225,10 +223,14 @@ export class DiskWatch {
       const users = answers.flatMap((one) =>
         one.kind === "finding" && one.path === path ? one.users : []
       );
-      const services = colocatedUnits(config, [resource], "both", isBinding)
-        .flatMap(({ members }) => members).filter(({ agent }) => isServiceAgent(agent));
-      const names = listOf(strangersAmong(users, services, this.#survey.units).map(describeUser));
-      return names === undefined ? [] : { resource, path, names };
+      const tied = colocatedUnits(config, [resource], "both", isBinding);
+      // A clone keeps running when a group leaves it.
+      const isCloned = tied.some(({ clone, members }) =>
+        clone && members.some(({ id }) => id === resource)
+      );
+      const stopping = tied.flatMap(({ clone, members }) => clone && !isCloned ? [] : members);
+      const found = strangersAmong(users, stopping, this.#survey.units);
+      return found.length === 0 ? [] : { resource, path, users: found };
     });
   }
 }

@@ -243,10 +243,12 @@ function* judgeArrival(
 /** The stop would kill those processes, which cannot be undone. */
 function describeStrangers({ id }: Service, node: NodeName, state: ClusterState): string | null {
   const disk = state.nodes.find(({ name }) => name === node)?.disks
-    ?.find(({ resource, strangers }) => resource === id && strangers !== undefined);
+    ?.find(({ resource, shellPid }) => resource === id && shellPid !== undefined);
   return disk === undefined
     ? null
-    : `processes that hb does not manage use ${disk.path} on ${node}: ${disk.strangers}`;
+    : `processes that hb does not manage use ${disk.path} on ${node}: ${
+      disk.strangers ?? `PID ${disk.shellPid}`
+    }`;
 }
 
 /** An address may run on a node that lacks a service which works elsewhere, but serves no site. */

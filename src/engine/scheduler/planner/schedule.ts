@@ -64,11 +64,11 @@ function idOf({ task, copy, meta }: Step): string {
 /** These rule the node out, so a resource that stops for one of them cannot return. */
 const FAULTS: readonly Reason["kind"][] = ["failures", "cannotRun", "held", "noQuorum", "kept"];
 
-function purposeOf({ copy, reason }: Step, starts: ReadonlySet<Copy>): StopPurpose | undefined {
+function purposeOf({ copy, reason }: Step, starts: ReadonlySet<Copy>): StopPurpose {
   if (starts.has(copy) || (reason.kind === "operator" && reason.does === "restarts")) {
     return "restart";
   }
-  return copy.host.standing === "leaving" || FAULTS.includes(reason.kind) ? undefined : "planned";
+  return copy.host.standing === "leaving" || FAULTS.includes(reason.kind) ? "final" : "planned";
 }
 
 export function actionsOf({ steps }: Schedule): readonly PlannedAction[] {

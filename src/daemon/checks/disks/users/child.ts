@@ -1,5 +1,5 @@
 /** The child process that `format.ts` describes. */
-import { toEscapedJson } from "../../../../base/mod.ts";
+import { isWithin, toEscapedJson } from "../../../../base/mod.ts";
 import { readText } from "../../../../host/file/text_file.ts";
 import { bootNow } from "../../../../host/system/clock.ts";
 import { cString, lastSystemError, libc } from "../../../../host/system/libc.ts";
@@ -16,7 +16,7 @@ import {
   type User,
 } from "./format.ts";
 import { type Namespace, readNamespaces, select, type Selection, unmount } from "./namespaces.ts";
-import { findUsers, isHb } from "./processes.ts";
+import { findUsers } from "./processes.ts";
 import { namesIn, textOf } from "./procfs.ts";
 
 const POLL: Millis = 30;
@@ -76,7 +76,7 @@ async function free(
   const began = bootNow();
   const sent = new Set<string>();
   const signal = (user: User, name: "SIGTERM" | "SIGKILL"): void => {
-    if (sent.has(`${user.pid} ${name}`) || user.pid === 1 || isHb(user.pid)) return;
+    if (sent.has(`${user.pid} ${name}`) || [1, Deno.ppid, Deno.pid].includes(user.pid)) return;
     sent.add(`${user.pid} ${name}`);
     try {
       Deno.kill(user.pid, name);
@@ -94,14 +94,25 @@ async function free(
     for (const user of grace === null ? [] : users) signal(user, isOver ? "SIGKILL" : "SIGTERM");
     // A job that is still ending must not find an empty directory. One that systemd keeps
     // restarting would never leave a round without users.
-    const ownFirst = [...selection.mounts].sort(([a], [b]) => Number(b.isOwn) - Number(a.isOwn));
-    for (const [namespace, mounts] of users.length === 0 || isOver ? ownFirst : []) {
+    for (
+      const [namespace, mounts] of users.length === 0 || isOver ? nextStage(target, selection) : []
+    ) {
       for (const { path } of unmount(namespace, mounts, selection)) {
         log(`unmounted ${describeMount(path, namespace)}`);
       }
     }
     await awaitWithTimeout(POLL, new Promise<never>(() => {}));
   }
+}
+
+/**
+ * The mount point goes first, then the host's other mounts, and then the copies. If one stage is
+ * busy, the disk stays on this node, and no new mount would restore the later ones.
+ */
+function nextStage({ path }: Target, { mounts }: Selection): Selection["mounts"] {
+  const [host, all = []] = [...mounts].find(([{ isOwn }]) => isOwn) ?? [];
+  const below = all.filter((one) => isWithin(one.path, path));
+  return host === undefined ? mounts : new Map([[host, below.length > 0 ? below : all]]);
 }
 
 function describeMount(path: string, { isOwn, pids: [pid], handle }: Namespace): string {

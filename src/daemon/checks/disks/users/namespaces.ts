@@ -10,7 +10,7 @@ export interface Namespace {
   readonly handle: string;
   readonly pids: readonly number[];
   readonly isOwn: boolean;
-  /** It has another user namespace, so the kernel may forbid even root to unmount its copies. */
+  /** Another user namespace owns it, so the kernel forbids even root to unmount its copies. */
   readonly isLocked: boolean;
   readonly table: readonly MountEntry[];
 }
@@ -20,6 +20,7 @@ const CLONE_NEWNS = 0x20000;
 const MS_REC = 0x4000;
 const MS_PRIVATE = 0x40000;
 const UMOUNT_NOFOLLOW = 8;
+const NS_GET_USERNS = 0xb701n;
 
 /**
  * Runs `work` on this thread inside the namespace, with /proc as the working directory. It executes
@@ -42,6 +43,14 @@ function inside<Value>(handle: string, work: () => Value): Value | null {
   }
 }
 
+function ownerOf(handle: string): string {
+  const fd = libc().open(cString(handle), O_CLOEXEC, 0);
+  const owner = libc().ioctl(fd, NS_GET_USERNS, null);
+  const name = linkOf(`/proc/self/fd/${owner}`);
+  [fd, owner].forEach((one) => libc().close(one));
+  return name;
+}
+
 export function readNamespaces(): readonly Namespace[] {
   const [own, ownUsers] = ["mnt", "user"].map((kind) => linkOf(`/proc/self/ns/${kind}`));
   const table = parseMountTable(textOf("/proc/self/mountinfo"));
@@ -55,7 +64,7 @@ export function readNamespaces(): readonly Namespace[] {
   handles.delete("");
   return [...handles].map(([name, handle]) => {
     const [pids, isOwn] = [members.get(name) ?? [], name === own];
-    const isLocked = !isOwn && pids.length > 0 && linkOf(`/proc/${pids[0]}/ns/user`) !== ownUsers;
+    const isLocked = !isOwn && (ownerOf(handle) || ownUsers) !== ownUsers;
     // The table of a process omits the mounts outside its root directory.
     const text = isOwn ? null : inside(handle, () => textOf("self/mountinfo")) ?? "";
     return { handle, pids, isOwn, isLocked, table: text === null ? table : parseMountTable(text) };

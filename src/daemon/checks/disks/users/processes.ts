@@ -64,7 +64,8 @@ function userOf(pid: number): User {
     name: textOf(`/proc/${pid}/comm`).trim(),
     cgroup: cgroupOf(pid),
     resource: valueOf("OCF_RESOURCE_INSTANCE"),
-    isFromHb: valueOf(PROCESS_TREE_ID_VARIABLE) !== null || isHb(pid) || isInOwnService(pid),
+    isFromHb: valueOf(PROCESS_TREE_ID_VARIABLE) !== null || pid === Deno.ppid ||
+      isInOwnService(pid),
     hasTerminal: Number(statOf(pid)[4]) !== 0,
   };
 }
@@ -77,7 +78,3 @@ function cgroupOf(pid: number): string {
 /** A daemon in the foreground shares its control group with a login. */
 const isInOwnService = (pid: number): boolean =>
   cgroupOf(pid).endsWith(".service") && cgroupOf(pid) === cgroupOf(Deno.pid);
-
-/** True for the daemon and for each command. */
-export const isHb = (pid: number): boolean =>
-  pid === Deno.ppid || linkOf(`/proc/${pid}/exe`) === linkOf("/proc/self/exe");

@@ -1,40 +1,46 @@
 /**
- * A *stranger* is a user of a disk that belongs to no resource, so that only a signal would end it.
+ * A *stranger* is a user of a disk that does not stop with it, so that only a signal would end it.
  *
- * The kernel does not record on whose behalf a process runs. A service that works through `su` or a
- * container engine has its processes in a session or another scope. If hb cannot find a service's
- * processes, such users may be that service, and calling them strangers would refuse every move.
+ * The kernel does not record on whose behalf a process runs. A service that works through `su`, a
+ * container engine or another unit has its processes elsewhere, and to call those strangers would
+ * refuse every move. So a user counts only if its place rules out each service.
  */
 import { resourceIdWithoutInstanceNumber } from "../../../../engine/executor/mod.ts";
 import {
   asResourceId,
+  isServiceAgent,
   type ResourceConfig,
   type ResourceId,
   serviceOfAgent,
 } from "../../../../model/mod.ts";
+import { unitOfResource } from "../../../agent/start_guard/permit.ts";
 import { unitOf, type User } from "./format.ts";
 
 /**
- * @param services the resources that run on the disk's node and may keep data on it.
+ * @param resources those that stop with the disk.
  * @param units the systemd units that stop with each resource.
  */
 export function strangersAmong(
   users: readonly User[],
-  services: readonly ResourceConfig[],
+  resources: readonly ResourceConfig[],
   units: ReadonlyMap<ResourceId, readonly string[]>,
 ): readonly User[] {
-  const belongsTo = ({ cgroup, resource }: User, id: ResourceId): boolean =>
-    (resource !== null && resourceIdWithoutInstanceNumber(asResourceId(resource)) === id) ||
-    cgroup.split("/").some((name) => units.get(id)?.includes(name));
-  const areAllFound = services.every(({ id, agent }) =>
-    (agent.class === "systemd" && serviceOfAgent(agent) !== undefined) ||
-    users.some((user) => belongsTo(user, id))
+  const belongsTo = ({ cgroup, resource }: User, one: ResourceConfig): boolean =>
+    (resource !== null && resourceIdWithoutInstanceNumber(asResourceId(resource)) === one.id) ||
+    cgroup.split("/").some((name) => (units.get(one.id) ?? [unitOfResource(one)]).includes(name));
+  const unknown = resources.filter(({ agent }) =>
+    isServiceAgent(agent) && (agent.class !== "systemd" || serviceOfAgent(agent) === undefined)
   );
-  const ids = [...units.keys(), ...services.map(({ id }) => id)];
-  const isLogin = ({ cgroup, hasTerminal }: User): boolean =>
-    hasTerminal && cgroup.startsWith("/user.slice/");
+  const unseen = unknown.filter((one) => !users.some((user) => belongsTo(user, one)));
+  const isRuledOut = (user: User): boolean => {
+    const unit = unitOf(user) ?? "";
+    if (user.hasTerminal && user.cgroup.startsWith("/user.slice/")) return true;
+    if (unit.endsWith(".service")) return unseen.every(({ agent }) => agent.class === "systemd");
+    // A container's client can be on the disk too.
+    return (unit.startsWith("session-") ? unseen : unknown).length === 0;
+  };
   return users.filter((user) =>
-    !user.isFromHb && !ids.some((id) => belongsTo(user, id)) &&
-    (areAllFound || unitOf(user)?.endsWith(".service") || isLogin(user))
+    !(user.isFromHb && user.resource === null) && !resources.some((one) => belongsTo(user, one)) &&
+    isRuledOut(user)
   );
 }

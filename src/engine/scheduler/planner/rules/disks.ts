@@ -5,7 +5,7 @@
  * Invariant: no start mounts a disk while another node may have it mounted. A stop of hb leaves the
  * host running, so only a report or a fencing shows that a node has released it. A restart in place
  * needs neither, because hb has started the resource nowhere else. While a mount resource is active,
- * the rules for resources protect its disk, because a stop without a purpose frees it or fails.
+ * the rules for resources protect its disk, because a final stop frees it or fails.
  *
  * A plan may rely on a stop to unmount the disk. The report changes with that stop whether it does
  * or not, so the start is planned again.
