@@ -17,6 +17,7 @@ import type { RootShellHost } from "../ssh/host.ts";
 import { type DataDoubt, doubtsAbout } from "./data_layout.ts";
 import { unownedDisks } from "./disk_owners.ts";
 import { diskNameOf } from "./first_config.ts";
+import { findOwnDisks } from "./own_disks.ts";
 import type { Draft, ProtectionChoice } from "./protection.ts";
 import {
   requireMountsOnDemand,
@@ -36,6 +37,18 @@ export async function draftFromFile(
   let config = parseConfigOrAbort(text);
   const doubts: DataDoubt[] = [];
   const notes: string[] = [];
+  const own = await findOwnDisks(config, hosts);
+  if (choice.data !== "local") {
+    doubts.push(...own.map(({ id, difference }) => ({
+      service: id,
+      problem:
+        `${id} mounts different disks: ${difference}. Attach the shared disk to each node, ` +
+        "or correct the device. If each node may serve its own data, use --local-data",
+      mayBeShared: false,
+      needsRepair: true,
+    })));
+  }
+  const ownPoints = own.map(({ mountPoint }) => mountPoint);
   for (const resource of config.resources.filter(({ agent }) => isServiceAgent(agent))) {
     const { id, agent } = resource;
     // An agent of another class takes the place of its data from its parameters.
@@ -51,7 +64,7 @@ export async function draftFromFile(
       config = parseConfigOrAbort(text);
       notes.push(...disks.map(({ unit }) => `cluster.toml gets ${unit} as a member before ${id}.`));
     }
-    doubts.push(...doubtsAboutResource(resource, storage, config, choice));
+    doubts.push(...doubtsAboutResource(resource, storage, config, choice, ownPoints));
   }
   return { text, doubts, notes };
 }
@@ -87,6 +100,7 @@ function doubtsAboutResource(
   storage: ServiceStorage,
   config: ClusterConfig,
   choice: ProtectionChoice,
+  ownPoints: readonly string[],
 ): readonly DataDoubt[] {
   const [service, { paths }] = [agent.type, storage];
   if (stateless && serviceKindOf(service) === "data" && choice.data !== "local") {
@@ -104,6 +118,8 @@ function doubtsAboutResource(
   }
   // The file provides storage. hb objects only to data that it finds elsewhere.
   const points = mountPointsOf(together);
+  // `draftFromFile` requires --local-data for these, and the nodes may then differ.
+  if (points.length > 0 && points.every((point) => ownPoints.includes(point))) return [];
   const isProvided = (path: string): boolean => points.some((point) => isWithin(path, point));
   const sharings = [...paths].map(([path, sharing]): [string, Sharing] => [
     path,

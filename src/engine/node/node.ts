@@ -346,7 +346,7 @@ export class Node {
   }
 
   #compareData(now: Instant): void {
-    const { data, executor, guard, readiness, runtimeSettings, wall } = this.#parts;
+    const { data, executor, guard, observations, readiness, runtimeSettings, wall } = this.#parts;
     const outcome = guard.run("the comparison of the data", () =>
       data.settle({
         config: this.#activeConfig.config,
@@ -354,6 +354,7 @@ export class Node {
         version: executor.version,
         resources: () => executor.changesSince(0, now).resources,
         nodes: () => this.clusterState(now).nodes,
+        disksOf: (node) => observations.disksOf(node),
         seconds: Math.floor(wall.at(now) / 1000),
       }));
     if (!outcome) return;

@@ -17,9 +17,10 @@ is_below_stop() {
   return 1
 }
 
-# Like realpath -m, but it follows no link at or below a stop.
+# Like realpath -m, but it follows no link at or below a stop. $linked is the time at which the
+# newest of the links was made.
 resolve() {
-  rest=$1 walked='' links=0
+  rest=$1 walked='' links=0 linked=0
   while [ -n "$rest" ]; do
     part=${rest%%/*}
     case $rest in */*) rest=${rest#*/} ;; *) rest= ;; esac
@@ -27,6 +28,7 @@ resolve() {
     walked=$walked/$part
     if is_below_stop "$walked" || [ $links -ge 40 ] || [ ! -L "$walked" ]; then continue; fi
     target=$(readlink -- "$walked") links=$((links + 1))
+    made=$(stat -c %Z -- "$walked") && [ "$made" -gt "$linked" ] && linked=$made
     case $target in /*) walked= ;; *) walked=${walked%/*} ;; esac
     rest=$target/$rest
   done
@@ -68,20 +70,24 @@ visit() {
     $start "$uuid" "$block" "$what" "$where"
 }
 
-# Prints the unit's settings as NAME=VALUE. A later line overrides an earlier one.
+# Prints the unit's settings as NAME=VALUE. A later line overrides an earlier one. The line
+# @CHANGED=TIME precedes those of a file.
 settings() {
   get Environment "$own" | xargs -r printf '%s\n'
   get EnvironmentFiles "$own" | while read -r file _; do
     resolve "$file"
-    is_below_stop "$resolved" || [ ! -f "$resolved" ] || { head -c 65536 "$resolved" && echo; }
+    if is_below_stop "$resolved" || [ ! -f "$resolved" ]; then continue; fi
+    stat -c @CHANGED=%Z -- "$resolved" && head -c 65536 "$resolved" && echo
   done
+  echo @CHANGED=0
   echo "WorkingDirectory=$(get WorkingDirectory "$own" | tr -d '!')"
   printf 'ExecStart=%s\n' "$(get ExecStart "$own" | sed 's/.* argv\[\]=[^ ]*//; s/ ; ignore_err.*//' | tr '\n' ' ')"
 }
 
-# Prints each absolute path as NAME PATH, unless a word beside it shows that it names no data.
+# Prints each absolute path as NAME CHANGED PATH, unless a word beside it shows that it names no data.
 paths_in_settings() {
-  awk -F= '/^[A-Za-z_][A-Za-z0-9_]*=/ { value[$1] = substr($0, length($1) + 2) }
+  awk -F= '$1 == "@CHANGED" { time = $2 }
+  /^[A-Za-z_][A-Za-z0-9_]*=/ { value[$1] = substr($0, length($1) + 2); changed[$1] = time + 0 }
   END {
     for (name in value) {
       count = split(value[name], words, /[ \t"\047=;]+/)
@@ -92,10 +98,50 @@ paths_in_settings() {
         if (words[at] !~ /^\/[^:$]+$/ || length(words[at] name) > 200) continue
         if (context ~ /pass|secret|token|key/) continue
         if (context ~ /[^a-z](logs?|te?mp|cache|pid|sock|socket|lock|backups?)(dir|file)?[^a-z]/) continue
-        print name, words[at]
+        printf "%s %.0f %s\n", name, changed[name], words[at]
       }
     }
   }' | sort -u | head -n 64
+}
+
+# Prints the timestamp $2 of the unit or mount point $1 in seconds, or 0 if it has none.
+time_of() {
+  stamp=$(get "$2" "$(TZ=UTC systemctl show -p "$2" -- "$1")")
+  { [ -n "$stamp" ] && date -d "$stamp" +%s; } || echo 0
+}
+
+# True if the time $1 is not before the start of the running group: that of the service, or of the
+# mount $above. A member that precedes the mount may have acted some seconds earlier.
+is_since_start() {
+  [ "$1" -gt 0 ] && [ "$(get ActiveState "$own")" = active ] || return 1
+  for began in "$(time_of "$unit" InactiveExitTimestamp)" "$(time_of "$above" InactiveExitTimestamp)"; do
+    [ "$1" -lt $((began - 10)) ] || return 0
+  done
+  return 1
+}
+
+# True for a program, a text file such as a configuration, and a device or socket.
+is_auxiliary() {
+  [ -e "$1" ] && [ ! -d "$1" ] && { [ ! -f "$1" ] || [ -x "$1" ] || LC_ALL=C grep -Iq '' "$1"; }
+}
+
+# Prints the path $2 after the label $1. $3 is the time at which its environment file last changed.
+print_path() {
+  resolve "$2"
+  trait='' written='' top=${resolved#/}
+  [ $links = 0 ] || written=$2
+  if is_below_stop "$resolved"; then
+    # The start may have generated the file, which a standby then lacks.
+    if is_since_start "$3" && [ "$3" -le "$(time_of "$unit" ActiveEnterTimestamp)" ]; then return; fi
+    if is_since_start "$linked"; then trait=new-link; fi
+  elif [ "$1" != data ] && [ ! -e "/${top%%/*}" ]; then
+    # It may be a password.
+    printf 'word %s %s\n' "${1#* }" "$resolved"
+    return
+  elif is_auxiliary "$resolved"; then
+    trait=auxiliary
+  fi
+  printf '%s %s\t%s\t%s\n' "$1" "$resolved" "$written" "$trait"
 }
 
 mounts=$(findmnt -rn -o TARGET,FSTYPE) || exit
@@ -111,10 +157,10 @@ found=$(
   # A standby would see only the defaults if the configuration is on shared storage too.
   case $stops in *"$newline/etc/"*) directories() { :; } ;; esac
   (set +f && directories) | grep '^/' | head -n 256 | while read -r path; do
-    resolve "$path" && printf 'data %s\n' "$resolved"
+    print_path data "$path" 0
   done
-  settings | paths_in_settings | while read -r name path; do
-    resolve "$path" && printf 'setting %s %s\n' "$name" "$resolved"
+  settings | paths_in_settings | while read -r name changed path; do
+    print_path "setting $name" "$path" "$changed"
   done
 ) || exit
 printf '%s\n' "$found"

@@ -10,6 +10,7 @@ import {
   DATA_DIRECTORY,
   type DataPath,
   type DataSurvey,
+  hashOfWord,
   knownServiceOf,
   REQUIRED_MOUNT,
 } from "../../model/mod.ts";
@@ -85,7 +86,8 @@ ${shellProgram(SURVEY)}`;
     const holder = holderOf(path);
     return holder === undefined ? [] : { path, mountPoint: holder[0], storage: holder[1] };
   };
-  const places = [...new Set(tagged("data"))].flatMap(placeOf);
+  const places = [...new Set(tagged("data").map((line) => line.split("\t")[0] ?? ""))]
+    .flatMap(placeOf);
   if (tagged("mounted").length === 0) return { places, mounts, survey: null };
 
   const onDemand = mounts.filter((one) => !one.isAutomatic && one.device.startsWith("/dev/"))
@@ -99,12 +101,19 @@ ${shellProgram(SURVEY)}`;
     if (point !== undefined) return { setting, path, mountPoint: point, storage: "disk" };
     return { setting, path, mountPoint, storage: onDemand.includes(mountPoint) ? "disk" : "local" };
   };
+  const parsePath = (setting: string, line: string): readonly DataPath[] => {
+    const [path = "", written, trait] = line.split("\t");
+    return [placeOf(path)].flat().map((place) => ({
+      ...pathOf(setting, place),
+      ...written && { written },
+      ...trait === "new-link" && { hasNewLink: true },
+      ...trait === "auxiliary" && { isAuxiliary: true },
+    }));
+  };
+  const words = tagged("word").map((line) => hashOfWord(...splitSetting(line)));
   const paths = [
-    ...places.map((place) => pathOf(DATA_DIRECTORY, place)),
-    ...tagged("setting").flatMap((line) => {
-      const [, setting = "", path = ""] = /^(\S+) (.*)$/.exec(line) ?? [];
-      return [placeOf(path)].flat().map((place) => pathOf(setting, place));
-    }),
+    ...[...new Set(tagged("data"))].flatMap((line) => parsePath(DATA_DIRECTORY, line)),
+    ...tagged("setting").flatMap((line) => parsePath(...splitSetting(line))),
     // hb mounts a managed disk, whether or not the unit requires it.
     ...onDemand.filter((point) => !managed.includes(point)).flatMap(placeOf)
       .map((place) => pathOf(REQUIRED_MOUNT, place)),
@@ -116,10 +125,16 @@ ${shellProgram(SURVEY)}`;
     mounts,
     survey: {
       paths,
+      ...words.length > 0 && { words },
       ...usesDisk && name !== undefined && { user: { name, uid: Number(uid) } },
       ...tagged("run")[0] && { run: tagged("run")[0] },
     },
   };
+}
+
+function splitSetting(line: string): readonly [setting: string, value: string] {
+  const [, setting = "", value = ""] = /^(\S+) (.*)$/.exec(line) ?? [];
+  return [setting, value];
 }
 
 const longestFirst = (one: string, other: string): number => other.length - one.length;

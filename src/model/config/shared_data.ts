@@ -5,7 +5,7 @@ import type { ClusterConfig } from "./cluster.ts";
 import { mountPointOf } from "./mount_point.ts";
 import type { ResourceConfig } from "./resource_config.ts";
 import { resourcesThatMustRunOnce } from "./run_once.ts";
-import { type Unit, unitsOf } from "./unit.ts";
+import { unitsOf } from "./unit.ts";
 
 const COMPARED = new WeakMap<ClusterConfig, readonly ResourceConfig[]>();
 
@@ -15,20 +15,13 @@ export const resourcesWithComparedData = (config: ClusterConfig): readonly Resou
     COMPARED,
     config,
     () =>
-      unitsOf(config).filter((unit) => unit.clone === null && !acceptsLocalData(unit))
+      unitsOf(config).filter((unit) => unit.clone === null)
         .flatMap(({ members }) => members)
         .filter(({ id, agent }) =>
           resourcesThatMustRunOnce(config).has(id) &&
           (isServiceAgent(agent) || FILE_SYSTEM_AGENT.test(agent.type))
         ),
   );
-
-/** `--local-data` exempts the service from fencing. `--fencing off` exempts its storage too. */
-function acceptsLocalData({ members }: Unit): boolean {
-  const exempt = members.filter(({ meta }) => meta.requires === "quorum");
-  return exempt.some(({ agent }) => isServiceAgent(agent)) &&
-    !exempt.some(({ agent }) => isStorageAgent(agent));
-}
 
 export const mountPointsOf = (resources: readonly ResourceConfig[]): readonly string[] =>
   resources.filter(({ agent }) => isStorageAgent(agent))

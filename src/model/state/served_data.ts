@@ -3,8 +3,9 @@
  *
  * A standby cannot read a shared disk, and units may differ in many harmless ways. hb therefore
  * compares only the paths that lead to shared storage on the active node. The standby has *other
- * data* only if it reaches none of them, and its own configuration names a substitute. The mere
- * absence of a path is at most a *doubt*, because a file that hb does not read may name it.
+ * data* only if its own configuration names a substitute for one, and it reaches none of the others
+ * in a setting of equal weight. The mere absence of a path is at most a *doubt*, because a file that
+ * hb does not read may name it.
  */
 import * as v from "valibot";
 import type { NodeName } from "../names.ts";
@@ -22,6 +23,12 @@ const DATA_PATH = v.object({
   mountPoint: v.string(),
   /** A `disk` is mounted only for the service. `network` includes cluster file systems. */
   storage: v.picklist(["disk", "network", "local", "unknown"]),
+  /** The path in the configuration, if a local link leads from there to `path`. */
+  written: v.optional(v.string()),
+  /** That link is not older than the start of the running group, which may thus have made it. */
+  hasNewLink: v.optional(v.boolean()),
+  /** A local program, text file, device or socket. */
+  isAuxiliary: v.optional(v.boolean()),
 });
 export interface DataPath extends Infer<typeof DATA_PATH> {}
 
@@ -35,7 +42,26 @@ const DATA_SURVEY = v.object({
   run: v.optional(v.string()),
 });
 /** Where one resource finds its data on one node. */
-export interface DataSurvey extends Infer<typeof DATA_SURVEY> {}
+export interface DataSurvey extends Infer<typeof DATA_SURVEY> {
+  /**
+   * The `hashOfWord` of each word that begins with a slash, but whose top directory does not exist.
+   * It may be a password, or the path of a mount that the node lacks. No record stores it.
+   */
+  readonly words?: readonly number[];
+}
+
+export const hashOfWord = (setting: string, word: string): number =>
+  [...`${setting} ${word}`].reduce((hash, one) => Math.imul(hash ^ one.charCodeAt(0), 16777619), 1);
+
+const SERVED_DISK = v.object({
+  mountPoint: v.string(),
+  uuid: v.string(),
+  /** Two nodes have once reported the same file system. Until then, each may have its own disk. */
+  isShared: v.boolean(),
+  /** A node has taken over with another file system. */
+  hasDiffered: v.boolean(),
+});
+export interface ServedDisk extends Infer<typeof SERVED_DISK> {}
 
 export const SERVED_DATA_SCHEMA = v.object({
   /** The node that ran the resource last, and its boot ID at that time. */
@@ -45,6 +71,8 @@ export const SERVED_DATA_SCHEMA = v.object({
   started: DATA_SURVEY,
   /** The node's latest survey, if it differs. The service may have reloaded that configuration. */
   edited: v.optional(DATA_SURVEY),
+  /** The disks that the resource mounts or requires, if the node has read their UUIDs. */
+  disks: v.array(SERVED_DISK),
   /** An administrator lets this node start with whatever data it has. */
   accepted: v.optional(brandedNameSchema<NodeName>()),
 });
@@ -71,32 +99,61 @@ export function findDataMismatch(name: string, active: Side, standby: Side): Dat
     : compareDisks(name, active, standby) ?? compareUsers(active, standby) ?? paths;
 }
 
-/** A unit usually names programs and configuration files there. */
-const INSTALLATION = /^\/(etc|usr|opt|run|dev)\//;
-
 function comparePaths(name: string, active: Side, standby: Side): DataMismatch | null {
   const shared = active.paths.filter(isOnSharedStorage);
   const isDirectory = ({ setting }: DataPath): boolean => setting === DATA_DIRECTORY;
   // The service's own configuration outranks whatever else its unit names.
   const wanted = shared.some(isDirectory) ? shared.filter(isDirectory) : shared;
-  const isReached = ({ path, mountPoint }: DataPath): boolean =>
-    standby.paths.some((one) =>
-      one.path === path && (one.storage !== "local" || one.mountPoint === mountPoint)
+  const theirs = [...standby.paths, ...wanted.flatMap((one) => asMissingPath(one, standby))];
+  const reached = theirs.filter((one) =>
+    one.setting !== REQUIRED_MOUNT && wanted.some((it) => reaches(one, it))
+  );
+  const mismatches = wanted.flatMap((one): DataMismatch | [] => {
+    const alike = theirs.filter(({ setting }) => setting === one.setting);
+    if (alike.some((it) => reaches(it, one))) return [];
+    const substitutes = alike.filter(({ path }) =>
+      path === one.path || !active.paths.some((it) => it.path === path)
     );
-  const reachesAny = wanted.some((one) => one.setting !== REQUIRED_MOUNT && isReached(one));
-  const mismatches = wanted.filter((one) => !isReached(one)).flatMap((one): DataMismatch | [] => {
-    const substitute = standby.paths.find(({ setting, path }) =>
-      setting === one.setting && (path === one.path || !active.paths.some((it) => it.path === path))
-    );
+    const other = substitutes.find((it) => isOtherData(one, it));
+    if (other === undefined && theirs.some((it) => reaches(it, one))) return [];
+    const substitute = other ?? substitutes[0];
     if (substitute === undefined && one.setting !== REQUIRED_MOUNT) {
-      if (isDirectory(one) || reachesAny) return [];
+      if (isDirectory(one) || reached.length > 0) return [];
     }
-    const isOther = substitute !== undefined && !reachesAny && isOtherData(one, substitute);
+    const isOther = other !== undefined && reached.every((it) => weightOf(it) < weightOf(one));
     const text = describePaths(name, [active.node, one], [standby.node, substitute]);
     return { kind: isOther ? "otherData" : "doubt", text };
   });
   return mismatches.find(({ kind }) => kind === "otherData") ?? mismatches[0] ?? null;
 }
+
+/** The standby's counterpart of a path, if the standby names it but lacks even its top directory. */
+function asMissingPath(
+  { setting, path, written = path }: DataPath,
+  { words }: Side,
+): DataPath | [] {
+  return words?.includes(hashOfWord(setting, written))
+    ? { setting, path: written, mountPoint: "/", storage: "local" }
+    : [];
+}
+
+function reaches(own: DataPath, wanted: DataPath): boolean {
+  // The standby's start may make the same link.
+  if (wanted.hasNewLink && isSamePath(own.written ?? own.path, wanted.written)) return true;
+  return own.path === wanted.path &&
+    (own.storage !== "local" || own.mountPoint === wanted.mountPoint);
+}
+
+const isSamePath = (one: string, other: string | undefined): boolean =>
+  one.split("/").filter(Boolean).join("/") === other?.split("/").filter(Boolean).join("/");
+
+/** A program may ignore its environment, and its working directory matters least. */
+const weightOf = ({ setting }: DataPath): number =>
+  setting === "WorkingDirectory"
+    ? 0
+    : setting === "ExecStart" || setting === DATA_DIRECTORY
+    ? 2
+    : 1;
 
 function isOtherData({ setting, mountPoint }: DataPath, substitute: DataPath): boolean {
   // Another mount point may lead to the same storage.
@@ -104,17 +161,21 @@ function isOtherData({ setting, mountPoint }: DataPath, substitute: DataPath): b
     return substitute.storage === "local" || substitute.mountPoint === mountPoint;
   }
   return substitute.storage === "local" && setting !== "WorkingDirectory" &&
-    !INSTALLATION.test(substitute.path);
+    !substitute.isAuxiliary;
 }
 
 function describePaths(
   name: string,
-  [active, { setting, path, mountPoint }]: readonly [string, DataPath],
+  [active, { setting, path, mountPoint, written }]: readonly [string, DataPath],
   [standby, substitute]: readonly [string, DataPath | undefined],
 ): string {
   if (substitute?.path === path || setting === REQUIRED_MOUNT) {
     return `${name} uses ${mountPoint} on ${active}, but ${standby} does not mount it. Give ` +
       `${standby} that mount, and give the unit RequiresMountsFor=${mountPoint}`;
+  }
+  if (substitute !== undefined && isSamePath(substitute.path, written)) {
+    return `${name} uses ${written}, which links to ${path} on ${active}, but not on ${standby}. ` +
+      "Create that link there";
   }
   const theirs = substitute === undefined
     ? "does not name it"

@@ -255,3 +255,24 @@ Deno.test("--fencing manual replaces a file's opt-out, or is refused if the clus
   requireChosenFencing(file, { fencing: "off" });
   requireChosenFencing(withProtection(file, { fencing: "manual" }), { fencing: "manual" });
 });
+
+Deno.test("hb setup --config requires --local-data for a mount of each node's own disk", async () => {
+  const files = `[[resource]]
+name = "files"
+agent = "ocf:heartbeat:Filesystem"
+params = { device = "/dev/sdb", directory = "/srv/db", fstype = "xfs" }`;
+  const file = fileWith("systemd:mariadb", files, '"files", "db"');
+  const cases = [
+    ["b", "", /files mounts different disks: node1\S* has the file system a, .* b\./],
+    ["b", " --shared-data", /files mounts different disks/],
+    ["b", " --local-data", null],
+    ["a", "", null],
+    ["", "", null],
+  ] as const;
+  for (const [uuid, option, refusal] of cases) {
+    const hosts = ["a", uuid].map((one) => ({ ...LOCAL, "hb-uuid": one }));
+    const { output } = await hb(`${DEPLOY} --fencing off${option}`, hosts, file);
+    if (refusal) assertMatch(output, refusal);
+    else assert(!/different disks|Omit --local-data/.test(output), output);
+  }
+});

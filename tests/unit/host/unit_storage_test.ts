@@ -56,7 +56,7 @@ Deno.test("only a substitute for all shared paths of a unit proves other data", 
     [exec("/opt/a.py -d /srv/data/a"), exec("/opt/a.py -d /var/lib/a"), "otherData"],
     [exec("/var/a.py -d /srv/data/a"), exec("/var/a.py"), "doubt"],
     [exec("run -v /srv/data/a:/data"), exec("run -v /var/lib/a:/data"), "otherData"],
-    [exec("-c /srv/data/a.conf"), exec("-c /etc/a.conf"), "doubt"],
+    [exec("-c /srv/data/a.conf"), exec("-c /etc/hosts"), "doubt"],
     [exec("--log-dir /srv/data/x"), exec("--log-dir /var/x"), undefined],
     [env("A=/srv/data/a B=/srv/data/b"), env("A=/srv/data/a B=/var/b"), "doubt"],
     [env("", "WorkingDirectory=/srv/data"), env("", "WorkingDirectory=/var/lib/a"), "doubt"],
@@ -99,10 +99,99 @@ Deno.test("the survey reads environment files and local links, and reports the u
       "User=0",
     );
     assertEquals(await survey("app", host), {
-      paths: [{ setting: "DATA", path: "/srv/data/a", mountPoint: "/srv/data", storage: "disk" }],
+      paths: [{
+        ...{ setting: "DATA", path: "/srv/data/a", mountPoint: "/srv/data", storage: "disk" },
+        written: `${folder}/link/a`,
+      }],
       user: { name: "0", uid: 0 },
     });
   } finally {
     await Deno.remove(folder, { recursive: true });
   }
 });
+
+const withLines = (host: Host, ...lines: string[]): Host => ({
+  ...host,
+  unit: [...host.unit ?? [], ...lines],
+});
+
+async function inFolder(test: (folder: string) => Promise<void>): Promise<void> {
+  const folder = await Deno.realPath(await Deno.makeTempDir({ dir: "/dev/shm" }));
+  try {
+    await test(folder);
+  } finally {
+    await Deno.remove(folder, { recursive: true });
+  }
+}
+
+Deno.test("another setting that names the disk does not excuse a local substitute", async () => {
+  for (const line of ["WorkingDirectory=/srv/data", "Environment=UNUSED=/srv/data"]) {
+    for (const path of ["/srv/data", "/srv/data/a"]) {
+      const [active, standby] = [withLines(exec(path), line), withLines(exec("/var/lib/a"), line)];
+      assertEquals(await compare(active, standby), "otherData", `${line} ${path}`);
+    }
+  }
+  const line = "WorkingDirectory=/srv/data";
+  const local = withLines(env("DATA=/var/lib/a"), line);
+  assertEquals(await compare(withLines(DATA, line), local), "otherData");
+});
+
+Deno.test("a substitute is data unless it is a program or a text file, whatever its name", () =>
+  inFolder(async (folder) => {
+    await Deno.writeTextFile(`${folder}/conf`, "port = 1\n");
+    await Deno.writeTextFile(`${folder}/db`, "SQLite format 3\0");
+    const cases = [
+      ["/usr/local/shop/data", "otherData"],
+      [folder, "otherData"],
+      [`${folder}/db`, "otherData"],
+      [`${folder}/conf /var/lib/a`, "otherData"],
+      [`${folder}/conf`, "doubt"],
+      ["/bin/sh", "doubt"],
+      ["/dev/null", "doubt"],
+    ] as const;
+    for (const [args, expected] of cases) {
+      assertEquals(await compare(exec("/srv/data/a"), exec(args)), expected, args);
+    }
+  }));
+
+Deno.test("a word without a top directory is no path, unless the active node has it", async () => {
+  const active = exec("/srv/data/a -p /Zx9hunter2");
+  assert(!JSON.stringify(await survey("app", active)).includes("hunter2"));
+  assertEquals(await compare(active, exec("data -p /Ab3hunter2")), "doubt");
+
+  const unmounted = env("DATA=/hb-share/a");
+  const mounted = { ...unmounted, mounted: "/hb-share nfs4", fstab: "/hb-share" };
+  assertEquals(await compare(mounted, unmounted), "otherData");
+});
+
+/** The disk was mounted, and the service started, `seconds` after now. */
+function startedIn(seconds: number, host: Host): Host {
+  const time = new Date(Date.now() + seconds * 1000).toUTCString();
+  const times = [`InactiveExitTimestamp=${time}`, `ActiveEnterTimestamp=${time}`];
+  return withLines(host, "ActiveState=active", ...times);
+}
+
+Deno.test("a missing link or environment file counts only if the start has not made it", () =>
+  inFolder(async (folder) => {
+    const made = `${folder}/made`;
+    const linked = env(`DATA=${made}/a`);
+    const generated = env("DATA=/var/lib/a", `EnvironmentFiles=${made} (ignore_errors=yes)`);
+    const link = (): Promise<void> => Deno.symlink("/srv/data", made);
+    const write = (): Promise<void> => Deno.writeTextFile(made, "DATA=/srv/data/a");
+    const cases = [
+      [link, linked, linked, 0, undefined],
+      [link, linked, linked, -3600, undefined],
+      [link, linked, linked, 3600, "otherData"],
+      [link, linked, env("DATA=/var/lib/a"), 0, "otherData"],
+      [write, generated, generated, 0, undefined],
+      [write, generated, generated, 3600, "otherData"],
+      [write, generated, generated, -3600, "otherData"],
+    ] as const;
+    for (const [make, active, standby, seconds, expected] of cases) {
+      await make();
+      const one = { ...await survey("app", startedIn(seconds, active)), node: "n1" };
+      await Deno.remove(made);
+      const other = { ...await survey("app", standby), node: "n2" };
+      assertEquals(findDataMismatch("app", one, other)?.kind, expected, `${make.name} ${seconds}`);
+    }
+  }));

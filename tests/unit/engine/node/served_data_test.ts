@@ -28,9 +28,10 @@ class Pair {
   readonly rig: Rig;
   /** Null stands for a survey that has failed. */
   readonly surveys = new Map<NodeName, DataSurvey | null>([[n1, SHARED], [n2, SHARED]]);
-  readonly uuids = new Map<NodeName, string>([[n1, "a"], [n2, "a"]]);
+  readonly uuids = new Map<NodeName, string | null>([[n1, "a"]]);
 
-  constructor(keys: readonly string[] = []) {
+  constructor(keys: readonly string[] = [], standbyUuid: string | null = "a") {
+    this.uuids.set(n2, standbyUuid);
     const rig = this.rig = new Rig(clusterConfig({
       nodes: 2,
       groups: ["main: vip disk app prefer n1"],
@@ -132,10 +133,13 @@ Deno.test("a node whose device has another file system is banned, until an admin
   assertEquals(activeOn(pair.rig, app), [n2]);
 });
 
-Deno.test("another UID, a failed survey and --local-data prevent no failover", () => {
+Deno.test("another UID, a failed survey and a disk of its own prevent no failover", () => {
   const owner = new Pair().edit(n2, dataIn("/srv/app", 28));
   assertMatch(owner.problemOf(n2), /usermod -u 27 app/);
-  const others = [new Pair().edit(n2, null), new Pair(['requires = "quorum"']).edit(n2, LOCAL)];
+  const others = [
+    new Pair().edit(n2, null),
+    new Pair([], "b").edit(n2, dataIn("/var/lib/app", 28)),
+  ];
   assertEquals(others.map((pair) => pair.problemOf(n2)), ["", ""]);
   assertEquals([owner, ...others].map((pair) => pair.failover()), [[n2], [n2], [n2]]);
 });
@@ -161,4 +165,34 @@ Deno.test("a service that a rebuilt node has started at boot does not become the
   pair.rig.start(n2);
   pair.rig.run(10_000);
   assertEquals([pair.rig.runsOn(n2), pair.starts(n2)], [[], 0]);
+});
+
+Deno.test("neither an exemption from fencing nor an unreadable device excuses other data", () => {
+  for (const pair of [new Pair(['requires = "quorum"']), new Pair([], null)]) {
+    assertEquals(pair.edit(n2, LOCAL).failover(), []);
+  }
+});
+
+Deno.test("disks that were never equal stay each node's own after a move", async () => {
+  const pair = new Pair([], "b");
+  assertMatch(await hb(pair.rig, n1, "move main n2"), /^\[0\]/);
+  pair.rig.run(2000);
+  assertEquals([activeOn(pair.rig, app), pair.problemOf(n1)], [[n2], ""]);
+});
+
+Deno.test("a new file system after a reboot of both nodes names the remedy", async () => {
+  const { rig, uuids } = new Pair();
+  assertMatch(await hb(rig, n1, "stop main"), /^\[0\]/);
+  for (const name of rig.names) rig.crash(name);
+  for (const name of rig.names) {
+    uuids.set(name, "new");
+    rig.start(name);
+  }
+  rig.run(10_000);
+  for (const command of ["start main", "status"]) {
+    assertMatch(await hb(rig, n1, command), /hb accept-data-loss main n1/);
+  }
+  assertMatch(await hb(rig, n1, "accept-data-loss main n1 --yes"), /^\[0\]/);
+  rig.run(2000);
+  assertEquals(activeOn(rig, app), [n1]);
 });
