@@ -43,6 +43,8 @@ import { type Permit, permitFor } from "./permit_rule.ts";
 /** A unit can gain parts, and an administrator's override should not last. */
 const INTERVAL: Millis = 60_000;
 const RETRY: Millis = 10_000;
+/** Until its guard is written, a job on the standby can mount a shared disk. */
+const DOUBT_INTERVAL: Millis = 500;
 const LIVE_INTERVAL: Millis = 500;
 const UPDATE_WITHIN: Millis = 5000;
 
@@ -78,6 +80,8 @@ export class StartGuards {
   /** True if a guard is not written yet, because its permit is not decided. */
   #awaitsPermit: boolean = false;
   #guardsMount: boolean = false;
+  /** While a disk may be the node's own, only a change of the mounts needs an early update. */
+  #doubt: { readonly mounts: string; readonly until: number } | null = null;
   #updated: Promise<unknown> = Promise.resolve();
   #problems: ReadonlySet<string> = new Set();
 
@@ -100,7 +104,7 @@ export class StartGuards {
     // A guard that is no longer wanted takes a moment to remove.
     for (const unit of this.#permits.keys()) if (!units.has(unit)) this.#setPermit(unit, true);
     this.#permits = new Map([...this.#permits].filter(([unit]) => units.has(unit)));
-    this.#task.runNow();
+    this.#updateNow();
   }
 
   /** Makes the permits follow the engine. Call it after each of the engine's turns. */
@@ -109,7 +113,7 @@ export class StartGuards {
     this.#setPermits(before);
     const isDecided = this.#awaitsPermit &&
       [...before].some(([unit, was]) => was === "unchanged" && this.#permits.get(unit) !== was);
-    if (isDecided) this.#task.runNow();
+    if (isDecided) this.#updateNow();
   }
 
   /** Brings the permits up to date, because an agent may begin before the engine's turn has ended. */
@@ -199,6 +203,11 @@ export class StartGuards {
     return this.#manual.length > 0 ? LIVE_INTERVAL : Infinity;
   }
 
+  #updateNow(): void {
+    this.#doubt = null;
+    this.#task.runNow();
+  }
+
   /** A cancelled update may still be writing. */
   #queue(isCancelled: () => boolean): Promise<Millis> {
     const update = this.#updated.then(() => isCancelled() ? Infinity : this.#update(isCancelled));
@@ -210,6 +219,9 @@ export class StartGuards {
     const { stateDirectory } = this;
     const resources = this.#resources;
     const mounts = resources.length === 0 ? ok([]) : await this.host.mounts();
+    const { mounts: last, until = 0 } = this.#doubt ?? {};
+    if (last === JSON.stringify(mounts) && bootNow() < until) return DOUBT_INTERVAL;
+    this.#doubt = null;
     const units = mounts.ok
       ? await findGuardedUnits(resources, this.#otherUnits, show, mounts.value)
       : mounts;
@@ -235,7 +247,10 @@ export class StartGuards {
     ]);
     const problems = await this.#files.update(new Map(files));
     this.#report(problems);
-    if (units.value.some(({ isInDoubt }) => isInDoubt)) return RETRY;
+    if (units.value.some(({ isInDoubt }) => isInDoubt)) {
+      this.#doubt = { mounts: JSON.stringify(mounts), until: bootNow() + RETRY };
+      return DOUBT_INTERVAL;
+    }
     return resources.length > 0 || problems.length > 0 ? INTERVAL : Infinity;
   }
 
