@@ -150,6 +150,11 @@ export class PeerGenerationVerifier {
     return generation === null ? [] : [{ kind: "sameName", node, generation }];
   }
 
+  /** Whether a running daemon of the peer was refused only because its predecessor counted as alive. */
+  hasWaitingSuccessor(node: NodeName): boolean {
+    return this.#unverified.hasDuplicate(node);
+  }
+
   /** Whether another host has used this node's name within `timeout`. */
   hasDuplicate(timeout: Millis, now: Instant): boolean {
     return this.#duplicateAt !== null && millisBetween(this.#duplicateAt, now) < timeout;

@@ -83,6 +83,10 @@ export class PossiblyReplayedPeerGenerations {
     return duplicate.generation;
   }
 
+  hasDuplicate(node: NodeName): boolean {
+    return this.#known.get(node)?.some(({ duplicateSince }) => duplicateSince !== null) ?? false;
+  }
+
   #change(
     node: NodeName,
     generation: number,

@@ -17,6 +17,7 @@ import {
   type RecognizedDcAndEpoch,
   type ResourceId,
   type ResourceReport,
+  safetyPolicyOf,
   WATCHDOG_MARGIN,
 } from "../../model/mod.ts";
 import { leaseExemptionOf } from "../settings/mod.ts";
@@ -54,7 +55,8 @@ export function peerFactsOf(
     contact: contactWith(name, sources, config, now),
     isWitness: isWitness(config, name),
     ending: entries.endingOf(name, config, now),
-    isAbsent: isDc ? absentNodes.hasRecordOf(name) : leadership.quorum.held,
+    isAbsent: (isDc ? absentNodes.hasRecordOf(name) : leadership.quorum.held) &&
+      !isAboutToJoin(name, membership, config, now),
     isShutdownFinal: isDc ? absentNodes.isShutdownFinal(name, now) : leadership.quorum.held,
     hasReturned: peer.kind !== "alive" &&
       leadership.generationOf(name) > (peer.kind === "unseen" ? 0 : peer.generation),
@@ -62,6 +64,22 @@ export function peerFactsOf(
     answersPing: addressHold.current?.node === name,
     isReset: isResetByWatchdog(name, sources, config, now),
   };
+}
+
+/**
+ * A node that boots within `deadtime` is admitted by its first heartbeat after that time. A fencing
+ * that began just before would reset the new generation without covering it, and so repeat forever.
+ */
+function isAboutToJoin(
+  name: NodeName,
+  membership: Membership,
+  config: ClusterConfig,
+  now: Instant,
+): boolean {
+  const peer = membership.peer(name);
+  return peer.kind === "silent" && membership.identity.hasWaitingSuccessor(name) &&
+    millisBetween(peer.lastHeartbeatAt, now) < config.deadtime + 2 * config.keepalive &&
+    safetyPolicyOf(config).fences;
 }
 
 function isResetByWatchdog(

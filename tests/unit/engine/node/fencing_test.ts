@@ -377,3 +377,19 @@ Deno.test("one of two fenced nodes serves if a machine pauses, a link is one-way
     assertEquals(working.map((name) => rig.runsOn(name)), [WEB_RESOURCES]);
   }
 });
+
+Deno.test("a node that boots within deadtime joins without being fenced", () => {
+  for (const [node, boot] of [[N1, 300], [N2, 300], [N2, 1400]] as const) {
+    const more = [
+      '[[fence]]\nname = "power"\nagent = "command"\ncommand = ["/usr/local/bin/power"]',
+    ];
+    const rig = Rig.settled({ nodes: 2, ...WEB, more });
+    rig.external.devices.planCall = () => ({ actsAfter: 400, endsAfter: 450, answer: null });
+    rig.crash(node);
+    rig.run(boot);
+    rig.start(node);
+    rig.run(8000);
+    assertEquals(calls(rig, node), 0, `a boot of ${boot} ms`);
+    assertEquals(rig.names.flatMap((name) => rig.runsOn(name)), WEB_RESOURCES);
+  }
+});
