@@ -57,7 +57,6 @@ async function readUuid(
   if (!/^(\/dev\/|(PART)?LABEL=)/.test(device)) return null;
   const { status, output } = await host.runUtility(
     ["sh", "-c", READ_UUID, "hb-uuid", device],
-    4096,
   );
   return status === 0 && output.trim() || null;
 }

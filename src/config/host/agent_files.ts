@@ -8,7 +8,11 @@ const UNIT_FOLDERS = ["/etc/systemd/system", "/run/systemd/system", "/usr/lib/sy
  * Further directories for systemd unit files: old distributions use /lib, and generators write to
  * /run.
  */
-const MORE_UNIT_FOLDERS = ["/lib/systemd/system", "/run/systemd/generator.late"];
+const MORE_UNIT_FOLDERS = [
+  "/lib/systemd/system",
+  "/run/systemd/generator",
+  "/run/systemd/generator.late",
+];
 
 /** Functions that look up files and commands on the local host. */
 export interface HostFileLookup {

@@ -118,6 +118,7 @@ export class Daemon {
   readonly #store: StateDirectoryWriter;
   readonly #driver: Driver;
   readonly #catalog: AgentTraitsCache;
+  readonly #disks: DiskOperations;
   readonly #runner: AgentRunner;
   readonly #startGuards: StartGuards;
   readonly #drainer: Drainer;
@@ -298,10 +299,20 @@ export class Daemon {
       report: (facts) => this.#driver.post({ kind: "databases", facts }),
       warn: (text) => this.#logger.warning(text),
     });
-    const disks = new DiskOperations(
+    this.#disks = new DiskOperations(
       this.#services.disks,
       (operation) => runAgentOperation(operation, agents),
       (text) => this.#logger.warning(text),
+      (id) => {
+        const isBlocked = this.#driver.snapshot().units.some(({ isDiskBusy, resources }) =>
+          isDiskBusy && resources.some((one) => one.id === id)
+        );
+        const [local] = isBlocked && engine instanceof Node
+          ? engine.localControl((one) => one === id, bootNow())
+          : [];
+        const isIdle = local?.phase === "stopped" && !local.isManual;
+        return isIdle ? this.#config.resources.find((one) => one.id === id) : undefined;
+      },
     );
     this.#runner = new AgentRunner(
       agents,
@@ -313,7 +324,7 @@ export class Daemon {
       {
         around: async (operation, run) => {
           await this.#startGuards.prepare(operation);
-          return await disks.around(operation, () => this.#databases.around(operation, run));
+          return await this.#disks.around(operation, () => this.#databases.around(operation, run));
         },
         after: (operation) => this.#databases.after(operation),
       },
@@ -381,7 +392,7 @@ export class Daemon {
       verifyReadiness: (resources, isRequested) =>
         void this.#services.readiness.verify(resources, isRequested),
       scanFiles: (request) => this.#services.readiness.scanFiles(request),
-      cleanUp: (resource) => disks.cleanUp(resource),
+      cleanUp: (resource) => this.#disks.cleanUp(resource),
       transferReceived: (from, message) => this.#clusterHistory.transfers.receive(from, message),
       panic: (why) => this.#panic(why),
       persist: (state) => store.save(state),
@@ -711,6 +722,7 @@ export class Daemon {
     this.#conditions.close();
     this.#incidents.close();
     this.#duties.close();
+    this.#disks.close();
     const guardsClosed = this.#startGuards.close(code !== "again");
     this.#databases.close();
     this.#events.flush();

@@ -162,6 +162,7 @@ async function runStops(
   stop.takeAgents(await catalog.load(config.resources, host), bootNow());
   step();
   await done.promise;
+  disks.close();
   watch.close();
   await catalog.close();
 }

@@ -7,6 +7,7 @@ newline='
 # The mount points of storage that may be shared. An access could hang, or trigger an automount.
 stops=$newline
 for point; do stops=$stops$point$newline; done
+managed=$stops
 
 is_below_stop() {
   above=$1
@@ -28,7 +29,7 @@ resolve() {
     walked=$walked/$part
     if is_below_stop "$walked" || [ $links -ge 40 ] || [ ! -L "$walked" ]; then continue; fi
     target=$(readlink -- "$walked") links=$((links + 1))
-    made=$(stat -c %Z -- "$walked") && [ "$made" -gt "$linked" ] && linked=$made
+    made=$(stat -c %Y -- "$walked") && [ "$made" -gt "$linked" ] && linked=$made
     case $target in /*) walked= ;; *) walked=${walked%/*} ;; esac
     rest=$target/$rest
   done
@@ -77,7 +78,7 @@ settings() {
   get EnvironmentFiles "$own" | while read -r file _; do
     resolve "$file"
     if is_below_stop "$resolved" || [ ! -f "$resolved" ]; then continue; fi
-    stat -c @CHANGED=%Z -- "$resolved" && head -c 65536 "$resolved" && echo
+    stat -c @CHANGED=%Y -- "$resolved" && head -c 65536 "$resolved" && echo
   done
   echo @CHANGED=0
   echo "WorkingDirectory=$(get WorkingDirectory "$own" | tr -d '!')"
@@ -114,7 +115,12 @@ time_of() {
 # mount $above. A member that precedes the mount may have acted some seconds earlier.
 is_since_start() {
   [ "$1" -gt 0 ] && [ "$(get ActiveState "$own")" = active ] || return 1
-  for began in "$(time_of "$unit" InactiveExitTimestamp)" "$(time_of "$above" InactiveExitTimestamp)"; do
+  mounted=$(time_of "$above" InactiveExitTimestamp)
+  # A share stays mounted between the starts, unless it is a resource.
+  case $shares in *"$newline$above$newline"*)
+    case $managed in *"$newline$above$newline"*) ;; *) mounted= ;; esac
+  esac
+  for began in "$(time_of "$unit" InactiveExitTimestamp)" $mounted; do
     [ "$1" -lt $((began - 10)) ] || return 0
   done
   return 1
@@ -146,7 +152,8 @@ print_path() {
 
 mounts=$(findmnt -rn -o TARGET,FSTYPE) || exit
 remote=$(printf '%s\n' "$mounts" | grep -E " ($network)\$")
-stops=$stops$(printf '%s\n' "$remote" | sed 's/ [^ ]*$//; s/\\x20/ /g')$newline
+shares=$newline$(printf '%s\n' "$remote" | sed 's/ [^ ]*$//; s/\\x20/ /g')$newline
+stops=$stops$shares
 
 own=$(systemctl show -p LoadState,ActiveState,InvocationID,ConsistsOf,User,DynamicUser \
   -p Environment,EnvironmentFiles,WorkingDirectory,ExecStart -- "$unit") || exit

@@ -183,6 +183,16 @@ hostScenario("a disk that a unit requires is never mounted twice", {}, async (ho
     () => returnsIfBusy("standby", "n1"),
   );
 
+  await step("a new daemon completes a stop that its predecessor has begun", async () => {
+    await startUser(n1, "backup");
+    await n1.shell(`hb standby n1 --force --no-wait
+      while pgrep -x nginx; do sleep 0.05; done; systemctl kill -s KILL hb`);
+    await awaitBothReportActive(hosts, "n2");
+    assertEquals([mounters(), await survivors(n1)], ["n2", []]);
+    await n1.shell("hb online n1");
+    await move("n1");
+  });
+
   await step("a stop of hb ends a unit that needs the disk", async () => {
     await n1.shell("systemd-run --unit=reader -p RequiresMountsFor=/srv/data sleep infinity");
     await n1.shell("systemctl stop hb && ! systemctl is-active reader");

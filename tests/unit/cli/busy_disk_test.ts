@@ -2,6 +2,7 @@
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { NOTHING_OBSERVED } from "../../../src/engine/node/mod.ts";
 import { asNodeName, asResourceId, type Disk, type NodeName } from "../../../src/model/mod.ts";
+import { maintain } from "../engine/node/maintenance_rig.ts";
 import { Rig } from "../engine/node/rig.ts";
 import { hb } from "./simulated_cluster.ts";
 
@@ -89,16 +90,17 @@ Deno.test("only a stop after which the service can return may leave its disk bus
       .flatMap((one) => one.kind === "runAgent" ? one.operation : [])
       .filter(({ action }) => action === "stop");
     assert(stops.length > 0);
-    return stops.at(-1)?.purpose;
+    return stops.map(({ purpose }) => purpose).join();
   };
   for (const command of ["move data n2", "standby n1", "ban data n1", "stop data"]) {
-    assertEquals(await purposeOf((rig) => hb(rig, n2, command)), "planned", command);
+    assertEquals(await purposeOf((rig) => hb(rig, n2, command)), "planned,planned", command);
   }
+  // In a restart, an earlier member that stops too may be the volume of a disk.
   const crash = (rig: Rig) => rig.host(n1).running.delete(asResourceId("ledger"));
-  assertEquals(await purposeOf((rig) => hb(rig, n2, "restart data")), "restart");
+  assertEquals(await purposeOf((rig) => hb(rig, n2, "restart data")), "planned,restart");
   assertEquals(await purposeOf(crash, 3), "restart");
-  assertEquals(await purposeOf(crash), "final");
-  assertEquals(await purposeOf((rig) => rig.sendInput(n1, { kind: "leave" })), "final");
+  assertEquals(await purposeOf(crash), "final,final");
+  assertEquals(await purposeOf((rig) => rig.sendInput(n1, { kind: "leave" })), "final,final");
 });
 
 Deno.test("a busy disk does not undo a standby that is meant to stop the service", async () => {
@@ -120,4 +122,19 @@ Deno.test("a busy disk does not undo a concurrent standby of all nodes", async (
   const rig = pairWith({ atStop: "busy" });
   await Promise.all([n2, n1].map((name) => hb(rig, name, `standby ${name}`)));
   assertEquals(placesIn(rig), []);
+});
+
+Deno.test("after maintenance, a service starts only when its disk has been probed", () => {
+  const rig = Rig.settled({ nodes: 2, groups: ["data: files ledger prefer n1"] });
+  const host = rig.host(n1);
+  maintain(rig, true, null);
+  host.running.clear();
+  host.duration = ({ action, resource }) =>
+    action === "probe" && resource.id === "files" ? 1000 : 10;
+  rig.steps.length = 0;
+  maintain(rig, false, null);
+  const starts = rig.effects(n1, "runAgent").filter(({ operation }) =>
+    operation.action === "start"
+  );
+  assertEquals(starts.map(({ operation }) => operation.resource.id).join(), "files,ledger");
 });

@@ -10,11 +10,18 @@ interface Host {
   readonly mounted?: string;
   readonly fstab?: string;
   readonly clusters?: string;
+  /** When systemd mounted /srv/nfs. */
+  readonly mountedAt?: string;
 }
 
 /** The disk /srv/data is managed. The tools that read the host's state print that of `host`. */
 async function survey(name: string, host: Host): Promise<DataSurvey> {
-  const tools = `systemctl() { printf 'LoadState=loaded\\n%s\\n' "$SHOWN"; }
+  const tools = `systemctl() {
+  case $* in
+    *" /srv/nfs") echo "InactiveExitTimestamp=${host.mountedAt ?? ""}" ;;
+    *) printf 'LoadState=loaded\\n%s\\n' "$SHOWN" ;;
+  esac
+}
 findmnt() { if [ "$1" = --fstab ]; then echo "$FSTAB"; else printf '/ xfs\\n%s\\n' "$MOUNTED"; fi; }
 pg_lsclusters() { echo "$CLUSTERS"; }
 `;
@@ -178,7 +185,12 @@ Deno.test("a missing link or environment file counts only if the start has not m
     const generated = env("DATA=/var/lib/a", `EnvironmentFiles=${made} (ignore_errors=yes)`);
     const link = (): Promise<void> => Deno.symlink("/srv/data", made);
     const write = (): Promise<void> => Deno.writeTextFile(made, "DATA=/srv/data/a");
+    const chowned = async (): Promise<void> => {
+      await link();
+      await runHostUtility(["touch", "--no-dereference", "--date=yesterday", made]);
+    };
     const cases = [
+      [chowned, linked, linked, 0, "otherData"],
       [link, linked, linked, 0, undefined],
       [link, linked, linked, -3600, undefined],
       [link, linked, linked, 3600, "otherData"],
@@ -194,4 +206,16 @@ Deno.test("a missing link or environment file counts only if the start has not m
       const other = { ...await survey("app", standby), node: "n2" };
       assertEquals(findDataMismatch("app", one, other)?.kind, expected, `${make.name} ${seconds}`);
     }
+  }));
+
+Deno.test("the age of a permanent share does not excuse a missing link", () =>
+  inFolder(async (folder) => {
+    const share = { mounted: "/srv/nfs nfs4", fstab: "/srv/nfs" };
+    const linked = { ...env(`DATA=${folder}/link/a`), ...share };
+    await Deno.symlink("/srv/nfs", `${folder}/link`);
+    const active = { ...startedIn(3600, linked), ...share, mountedAt: "2001-01-01" };
+    const one = { ...await survey("app", active), node: "n1" };
+    await Deno.remove(`${folder}/link`);
+    const other = { ...await survey("app", linked), node: "n2" };
+    assertEquals(findDataMismatch("app", one, other)?.kind, "otherData");
   }));

@@ -20,8 +20,7 @@ import {
 
 const MAX_DISKS = 64;
 
-/** A resource is `left` if it has stopped, but that stop has not freed its disks. */
-export type Phase = "starting" | "active" | "stopping" | "stoppingInDoubt" | "left" | "stopped";
+export type Phase = "starting" | "active" | "stopping" | "stoppingInDoubt" | "stopped";
 
 export class DiskLedger {
   disks: readonly LocalDisk[] = [];
@@ -48,7 +47,7 @@ export class DiskLedger {
         (before && before.number !== device?.number);
       if (isGone && this.phaseOf(resource) !== "starting") this.#forget(path);
       if (places.some((one) => one.path === path)) this.#owed.add(path);
-      if (hidden !== null && !this.#owed.has(path) && this.isMountedTwice(disk)) {
+      if (!this.isActive(resource) && this.isMountedTwice(disk)) {
         this.#stale.add(path);
       }
     }
@@ -65,7 +64,7 @@ export class DiskLedger {
   /** hb has mounted or adopted the disk, and has not seen it free since. */
   isOwed = (path: string): boolean => this.#owed.has(path);
 
-  /** Another node has used the disk while a hidden mount kept this node's cache of it. */
+  /** Another node has used the disk while a mount kept this node's cache of it. */
   isStale = (path: string): boolean => this.#stale.has(path);
 
   /** True if the disk keeps other nodes from starting its resource. */
@@ -73,6 +72,18 @@ export class DiskLedger {
 
   isUnsettled = (): boolean =>
     this.disks.some((disk) => !this.isActive(disk.mount.resource) && this.isTaken(disk));
+
+  /** True if a stop could free the disk of a stopped resource, and none has failed to. */
+  mayFree = (disk: LocalDisk): boolean => {
+    const { isMounted, unit, atStop, resource, path } = this.#reportOf(disk);
+    return isMounted && atStop === (unit === null ? "held" : "unmounted") &&
+      this.phaseOf(resource) === "stopped" && !this.isStale(path) && !this.isMountedTwice(disk) &&
+      !this.isOwn(disk);
+  };
+
+  adopt({ mount }: LocalDisk): void {
+    this.#owed.add(mount.path);
+  }
 
   enter(id: ResourceId, phase: Phase): void {
     if (phase !== this.phaseOf(id) && this.disksOf(id).length > 0) this.version += 1;
@@ -187,7 +198,7 @@ export class DiskLedger {
     const facts = this.#factsOf(disk);
     const { resource, path, unit } = facts;
     const phase = this.phaseOf(resource);
-    const hasStopped = (id: ResourceId): boolean => ["left", "stopped"].includes(this.phaseOf(id));
+    const hasStopped = (id: ResourceId): boolean => this.phaseOf(id) === "stopped";
     const finding = disk.hidden ?? this.#busy.get(path);
     const holders = finding && describeHolders(finding);
     const report = { ...facts, ...holders && { holders } };

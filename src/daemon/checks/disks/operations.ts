@@ -5,32 +5,54 @@
  * must not be older than an operation's result:
  * - A probe ends only after the first scan of its configuration.
  * - A start reports its unmanaged disks as mounted before it begins.
- * - A stop reports whether it has freed its disks before it ends. A probe repeats one that has not.
+ * - A stop reports whether it has freed its disks before it ends.
+ *
+ * A stopped resource can still hold its disk: after a restart whose start never came, or if the
+ * daemon ended in the middle of a stop. The stop is repeated once another node waits for that disk.
  */
 import {
+  createOneOffOperation,
   OCF,
   type RawAgentRunResult,
   type ResourceAgentOperation,
 } from "../../../engine/executor/mod.ts";
-import type { ResourceId } from "../../../model/mod.ts";
+import { PeriodicTask } from "../../../host/system/periodic_task.ts";
+import type { Millis, ResourceConfig, ResourceId } from "../../../model/mod.ts";
 import { mayMount } from "./mounts.ts";
-import { DiskStopper, exited, type Run, type RunOneOff, verdictOf } from "./stopper.ts";
+import {
+  DiskStopper,
+  exited,
+  type Run,
+  type RunOneOff,
+  UNMOUNT_TIMEOUT,
+  verdictOf,
+} from "./stopper.ts";
 import type { DiskWatch } from "./watch.ts";
+
+const LEFT_INTERVAL: Millis = 1000;
 
 export class DiskOperations {
   readonly #stopper: DiskStopper;
+  readonly #task = new PeriodicTask(() => this.#freeAwaited(), "the freeing of disks");
+  #freeing: Promise<unknown> = Promise.resolve();
 
-  constructor(private readonly watch: DiskWatch, runAgent: RunOneOff, log: (text: string) => void) {
+  /** @param awaited returns a stopped resource if hb manages it here, and its disk blocks a start. */
+  constructor(
+    private readonly watch: DiskWatch,
+    private readonly runAgent: RunOneOff,
+    log: (text: string) => void,
+    private readonly awaited: (id: ResourceId) => ResourceConfig | undefined = () => undefined,
+  ) {
     this.#stopper = new DiskStopper(watch, runAgent, log);
   }
 
   async around(operation: ResourceAgentOperation, run: Run): Promise<RawAgentRunResult> {
     const { action, resource } = operation;
     if (action === "monitor") return await this.#verified(operation, await run());
-    if (action === "probe") return mayMount(resource) ? await this.#probe(operation, run) : run();
-    // The engine is still executing the step that has ordered this operation.
-    await Promise.resolve();
     const hasDisk = this.watch.ledger.disksOf(resource.id).length > 0;
+    // Either wait lets the engine finish the step that has ordered this operation.
+    await (hasDisk ? this.#freeing : null);
+    if (action === "probe") return mayMount(resource) ? await this.#probe(operation, run) : run();
     const outcome = await this.watch.excluding(() =>
       action === "start"
         ? this.#start(operation, run)
@@ -38,36 +60,59 @@ export class DiskOperations {
         ? this.#stopper.stop(operation, run)
         : run()
     );
-    if (hasDisk) this.watch.scanSoon();
+    if (hasDisk) this.#review();
     return outcome;
   }
 
-  /** A running resource may move again. The engine probes a stopped one, which repeats its stop. */
   cleanUp(id: ResourceId | null): void {
     this.watch.ledger.cleanUp(id);
+    this.#review();
+  }
+
+  close(): void {
+    this.#task.close();
+  }
+
+  #review(): void {
     this.watch.scanSoon();
+    this.#task.runAfter(LEFT_INTERVAL);
+  }
+
+  async #freeAwaited(): Promise<Millis> {
+    const { watch, watch: { ledger } } = this;
+    for (const disk of ledger.disks) {
+      const resource = ledger.mayFree(disk) ? this.awaited(disk.mount.resource) : undefined;
+      if (resource === undefined) continue;
+      const operation = createOneOffOperation(resource, "stop", UNMOUNT_TIMEOUT);
+      const stop = { ...operation, purpose: "planned" } as const;
+      ledger.adopt(disk);
+      const freeing = watch.excluding(() => this.#stopper.stop(stop, () => this.runAgent(stop)));
+      this.#freeing = freeing.catch(() => {});
+      await freeing;
+      // A failure of this stop reaches no engine, which still counts the resource as stopped.
+      ledger.enter(resource.id, "stopped");
+      if (ledger.disksOf(resource.id).some(ledger.mayFree)) ledger.noteBusy(disk, null);
+      watch.publish();
+    }
+    return ledger.isUnsettled() ? LEFT_INTERVAL : Infinity;
   }
 
   async #probe(operation: ResourceAgentOperation, run: Run): Promise<RawAgentRunResult> {
     const [{ watch }, { id }] = [this, operation.resource];
     const outcome = await run();
     await watch.scanIfDue();
-    const isStopped = verdictOf(operation, outcome) === "stopped";
-    if (isStopped && watch.ledger.phaseOf(id) === "left") {
-      const stop = { ...operation, action: "stop", purpose: "planned" } as const;
-      await watch.excluding(() =>
-        this.#stopper.stop(stop, () => Promise.resolve(exited(OCF.success)))
-      );
-    } else watch.ledger.enter(id, isStopped ? "stopped" : "active");
+    watch.ledger.enter(id, verdictOf(operation, outcome) === "stopped" ? "stopped" : "active");
     if (watch.ledger.disksOf(id).length > 0) watch.publish();
-    if (watch.ledger.isUnsettled()) watch.scanSoon();
+    if (watch.ledger.isUnsettled()) this.#review();
     return await this.#verified(operation, outcome);
   }
 
   async #start(operation: ResourceAgentOperation, run: Run): Promise<RawAgentRunResult> {
     const [{ ledger }, { id }] = [this.watch, operation.resource];
     const disks = ledger.disksOf(id);
-    const stale = disks.find(({ mount }) => ledger.isStale(mount.path));
+    const stale = disks.find(({ mount }) =>
+      ledger.isStale(mount.path) && !ledger.isOwed(mount.path)
+    );
     if (stale?.hidden) {
       return exited(
         OCF.error,

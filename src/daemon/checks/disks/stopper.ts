@@ -25,7 +25,7 @@ export type RunOneOff = (operation: ResourceAgentOperation) => Promise<RawAgentR
 const GRACE: Readonly<Record<"ordered" | "local", Millis>> = { ordered: 2000, local: 200 };
 /** With these, the administrator has chosen how Filesystem ends the users. */
 const SIGNAL_PARAMS: readonly string[] = ["term_signals", "kill_signals", "signal_delay"];
-const UNMOUNT_TIMEOUT: Millis = 100_000;
+export const UNMOUNT_TIMEOUT: Millis = 100_000;
 
 export const exited = (status: number, output: string = ""): RawAgentRunResult => ({
   kind: "exited",
@@ -59,9 +59,8 @@ export class DiskStopper {
     ledger.enter(id, mayReturn(stop) ? "stoppingInDoubt" : "stopping");
     watch.publish();
     const outcome = await this.#stopWithDisks(stop, run, path);
-    const isLeft = await watch.holdsDisk(id);
-    const isStopped = verdictOf(stop, outcome) === "done";
-    ledger.enter(id, !isStopped ? "active" : isLeft ? "left" : "stopped");
+    await watch.holdsDisk(id);
+    ledger.enter(id, verdictOf(stop, outcome) === "done" ? "stopped" : "active");
     watch.publish();
     return outcome;
   }

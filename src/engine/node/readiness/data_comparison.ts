@@ -156,8 +156,8 @@ export class DataComparison {
     return companionsOf(id, config).flatMap((member) =>
       records.get(member)?.disks.filter(({ mountPoint, uuid, isShared, hasDiffered }) => {
         const here = this.#host.disks?.find(({ path }) => path === mountPoint);
-        const differs = this.#host.disks !== undefined && here?.uuid !== null &&
-          here?.uuid !== uuid;
+        // A node that lacks the mount has shown no disk of its own.
+        const differs = Boolean(here?.uuid) && here?.uuid !== uuid;
         return !isShared && (hasDiffered || differs);
       }) ?? []
     ).map(({ mountPoint }) => mountPoint);

@@ -1,8 +1,8 @@
 /** Computes the plan for a running cluster. `mod.ts` describes the stages. */
 import type { StopPurpose, UnitName } from "../../../model/mod.ts";
-import type { Problem, Reason } from "../problem.ts";
+import type { Problem } from "../problem.ts";
 import { finished, solveInStages } from "../solve.ts";
-import { type Copy, indexBy, nameOf, type Schedule, type Step } from "../terms.ts";
+import { indexBy, nameOf, type Schedule, type Step } from "../terms.ts";
 import {
   type BlockedUnit,
   formatActionId,
@@ -16,6 +16,7 @@ import type { ScheduleInput } from "./input/schedule_input.ts";
 import { blockedUnits } from "./output/blocked.ts";
 import { withholdUnsafeActions } from "./output/final_check.ts";
 import { placementOf } from "./output/placements.ts";
+import { purposesOf } from "./output/stop_purposes.ts";
 import { isAtBestStateOfPlanLoop, retryDelayAfterPlanLoop } from "./rules/cycles.ts";
 import { evenSplitDelay, noCarrierDelay } from "./rules/fencing.ts";
 import { withReportsAdaptedToDcConfig } from "./rules/other_config.ts";
@@ -39,7 +40,7 @@ export function* computePlanInStages(reported: ScheduleInput): Generator<void, T
   const placements = input.units.map(({ name }) => placementOf(servicesOf(name), schedule, input));
   yield;
   const plan: TransitionPlan = {
-    actions: actionsOf(schedule),
+    actions: actionsOf(schedule, purposesOf(schedule, input.config)),
     fences: fencingsOf(schedule, input),
     blocked: blockedUnits(schedule, servicesOf, placements, input),
     placements,
@@ -61,20 +62,12 @@ function idOf({ task, copy, meta }: Step): string {
   return formatActionId(kind as Step["task"], copy.id, copy.host.name);
 }
 
-/** These rule the node out, so a resource that stops for one of them cannot return. */
-const FAULTS: readonly Reason["kind"][] = ["failures", "cannotRun", "held", "noQuorum", "kept"];
-
-function purposeOf({ copy, reason }: Step, starts: ReadonlySet<Copy>): StopPurpose {
-  if (starts.has(copy) || (reason.kind === "operator" && reason.does === "restarts")) {
-    return "restart";
-  }
-  return copy.host.standing === "leaving" || FAULTS.includes(reason.kind) ? "final" : "planned";
-}
-
-export function actionsOf({ steps }: Schedule): readonly PlannedAction[] {
-  const starts = new Set(steps.flatMap(({ task, copy }) => task === "start" ? copy : []));
+export function actionsOf(
+  { steps }: Schedule,
+  purposes?: ReadonlyMap<Step, StopPurpose>,
+): readonly PlannedAction[] {
   return steps.filter(({ isUnderWay }) => !isUnderWay).map((step) => {
-    const purpose = step.task === "stop" ? purposeOf(step, starts) : undefined;
+    const purpose = purposes?.get(step);
     const { task, copy: { id, host, seen }, after, meta, reason } = step;
     const interrupts = seen.isInterruptible && (task === "stop" || task === "demote");
     return {

@@ -30,7 +30,11 @@ class Pair {
   readonly surveys = new Map<NodeName, DataSurvey | null>([[n1, SHARED], [n2, SHARED]]);
   readonly uuids = new Map<NodeName, string | null>([[n1, "a"]]);
 
-  constructor(keys: readonly string[] = [], standbyUuid: string | null = "a") {
+  constructor(
+    keys: readonly string[] = [],
+    standbyUuid: string | null = "a",
+    private readonly lacksMount = false,
+  ) {
     this.uuids.set(n2, standbyUuid);
     const rig = this.rig = new Rig(clusterConfig({
       nodes: 2,
@@ -63,7 +67,11 @@ class Pair {
       uuid: this.uuids.get(name) ?? null,
     };
     const surveys = new Map(survey ? [[app, { ...survey, run }]] : []);
-    const facts = { ...NOTHING_OBSERVED, surveys, disks: [own] };
+    const facts = {
+      ...NOTHING_OBSERVED,
+      surveys,
+      disks: this.lacksMount && name === n2 ? [] : [own],
+    };
     this.rig.sendInput(name, { kind: "hostObserved", facts });
   }
 
@@ -171,6 +179,10 @@ Deno.test("neither an exemption from fencing nor an unreadable device excuses ot
   for (const pair of [new Pair(['requires = "quorum"']), new Pair([], null)]) {
     assertEquals(pair.edit(n2, LOCAL).failover(), []);
   }
+});
+
+Deno.test("a node that lacks the mount is not taken for one with its own disk", () => {
+  assertEquals(new Pair([], null, true).edit(n2, LOCAL).failover(), []);
 });
 
 Deno.test("disks that were never equal stay each node's own after a move", async () => {

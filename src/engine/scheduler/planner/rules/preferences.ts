@@ -1,5 +1,6 @@
 /** The bans, moves and obstacles of a running cluster that no constraint states. One rule each. */
 import {
+  asResourceId,
   banAppliesToNode,
   type ClusterDecisionReason,
   type ClusterNodeState,
@@ -181,6 +182,7 @@ const RULES: readonly Rule[] = [
 
 export const obstaclesOf = (input: ScheduleInput): readonly Obstacle[] => [
   ...input.units.flatMap((unit) => rejoinObstacles(unit, input.nodes)),
+  ...input.nodes.flatMap(outdatedStates),
   ...input.units.flatMap((unit) => unprobedPrimaries(unit, input.nodes)),
   ...input.units.flatMap((unit) => awaitedSuccessors(unit, input)),
   ...input.units.flatMap((unit) => awaitedSurveys(unit, input.nodes)),
@@ -226,6 +228,18 @@ const awaitedSurveys = (unit: Unit, nodes: readonly ClusterNodeState[]): readonl
       node,
       tasks: ["start"],
       reason: { kind: "told", text: `${node} is checking where its data is` },
+      passing: true,
+    }));
+
+/** After maintenance, a disk counts as started until its probe has ended. No start may rely on that. */
+const outdatedStates = ({ name: node, resources }: ClusterNodeState): readonly Obstacle[] =>
+  Object.entries(resources ?? {})
+    .filter(([, { state, busy }]) => state === "started" && busy === "probe").slice(0, 1)
+    .map(([id]) => ({
+      resource: null,
+      node,
+      tasks: ["start"],
+      reason: { kind: "unknown", resource: asResourceId(id), node },
       passing: true,
     }));
 

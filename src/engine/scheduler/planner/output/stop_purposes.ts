@@ -1,0 +1,33 @@
+/** Gives each stop its purpose, which decides how its node treats a disk (`model/state/disk.ts`). */
+import { type ClusterConfig, isIpAddressAgent, type StopPurpose } from "../../../../model/mod.ts";
+import type { Reason } from "../../problem.ts";
+import type { Schedule, Step } from "../../terms.ts";
+
+/** These rule the node out, so a resource that stops for one of them cannot return. */
+const FAULTS: readonly Reason["kind"][] = ["failures", "cannotRun", "held", "noQuorum", "kept"];
+
+export function purposesOf(
+  { steps }: Schedule,
+  { resources }: ClusterConfig,
+): ReadonlyMap<Step, StopPurpose> {
+  const stops = steps.filter(({ task }) => task === "stop");
+  if (stops.length === 0) return new Map();
+  const starts = new Set(steps.flatMap(({ task, copy }) => task === "start" ? copy : []));
+  const addresses = new Set(
+    resources.flatMap(({ id, agent }) => isIpAddressAgent(agent) ? id : []),
+  );
+  // Any later stop may be that of a volume, which fails while the disk on it is not free.
+  const followed = new Set(
+    steps.filter(({ task, copy }) =>
+      (task === "stop" || task === "demote") && !addresses.has(copy.service.member.id)
+    ).flatMap(({ after }) => after),
+  );
+  for (const { after } of followed) after.forEach((one) => followed.add(one));
+  return new Map(stops.map((step): [Step, StopPurpose] => {
+    const { copy, reason } = step;
+    const restarts = starts.has(copy) || (reason.kind === "operator" && reason.does === "restarts");
+    if (restarts) return [step, followed.has(step) ? "planned" : "restart"];
+    const isFinal = copy.host.standing === "leaving" || FAULTS.includes(reason.kind);
+    return [step, isFinal ? "final" : "planned"];
+  }));
+}
