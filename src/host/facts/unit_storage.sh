@@ -18,6 +18,9 @@ is_below_stop() {
   return 1
 }
 
+# Prints when $1 was created or last written. A chown changes the ctime, and cp -p keeps the mtime.
+made_at() { stat --printf '%W\n%Y\n' -- "$1" | sort -n | tail -n 1; }
+
 # Like realpath -m, but it follows no link at or below a stop. $linked is the time at which the
 # newest of the links was made.
 resolve() {
@@ -29,7 +32,7 @@ resolve() {
     walked=$walked/$part
     if is_below_stop "$walked" || [ $links -ge 40 ] || [ ! -L "$walked" ]; then continue; fi
     target=$(readlink -- "$walked") links=$((links + 1))
-    made=$(stat -c %Y -- "$walked") && [ "$made" -gt "$linked" ] && linked=$made
+    made=$(made_at "$walked") && [ "$made" -gt "$linked" ] && linked=$made
     case $target in /*) walked= ;; *) walked=${walked%/*} ;; esac
     rest=$target/$rest
   done
@@ -78,7 +81,7 @@ settings() {
   get EnvironmentFiles "$own" | while read -r file _; do
     resolve "$file"
     if is_below_stop "$resolved" || [ ! -f "$resolved" ]; then continue; fi
-    stat -c @CHANGED=%Y -- "$resolved" && head -c 65536 "$resolved" && echo
+    echo "@CHANGED=$(made_at "$resolved")" && head -c 65536 "$resolved" && echo
   done
   echo @CHANGED=0
   echo "WorkingDirectory=$(get WorkingDirectory "$own" | tr -d '!')"

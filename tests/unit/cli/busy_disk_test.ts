@@ -81,9 +81,18 @@ for (const unit of [DISK.unit, null]) {
 }
 
 Deno.test("only a stop after which the service can return may leave its disk busy", async () => {
-  const purposeOf = async (play: (rig: Rig) => unknown, threshold = 1): Promise<unknown> => {
+  const purposeOf = async (
+    play: (rig: Rig) => unknown,
+    threshold = 1,
+    first = "cache",
+  ): Promise<unknown> => {
     const defaults = ['monitor = "1s"', `migration_threshold = ${threshold}`];
-    const rig = Rig.settled({ nodes: 2, groups: ["data: files ledger prefer n1"], defaults });
+    const rig = Rig.settled({
+      nodes: 2,
+      groups: ["data: files ledger prefer n1"],
+      defaults,
+      resource: { files: [`agent = "ocf:sim:${first}"`] },
+    });
     await play(rig);
     rig.run(5000);
     const stops = rig.steps.flatMap(({ name, effects }) => name === n1 ? effects : [])
@@ -95,9 +104,10 @@ Deno.test("only a stop after which the service can return may leave its disk bus
   for (const command of ["move data n2", "standby n1", "ban data n1", "stop data"]) {
     assertEquals(await purposeOf((rig) => hb(rig, n2, command)), "planned,planned", command);
   }
-  // In a restart, an earlier member that stops too may be the volume of a disk.
   const crash = (rig: Rig) => rig.host(n1).running.delete(asResourceId("ledger"));
-  assertEquals(await purposeOf((rig) => hb(rig, n2, "restart data")), "planned,restart");
+  const restart = (rig: Rig) => hb(rig, n2, "restart data");
+  assertEquals(await purposeOf(restart), "restart,restart");
+  assertEquals(await purposeOf(restart, 1, "LVM-activate"), "planned,restart");
   assertEquals(await purposeOf(crash, 3), "restart");
   assertEquals(await purposeOf(crash), "final,final");
   assertEquals(await purposeOf((rig) => rig.sendInput(n1, { kind: "leave" })), "final,final");

@@ -2,6 +2,9 @@
 import { assert, assertEquals } from "@std/assert";
 import { parseConfig } from "../../../src/config/mod.ts";
 import { devicePathOf } from "../../../src/daemon/checks/disks/devices.ts";
+import { UNKNOWN_IDENTITY } from "../../../src/daemon/checks/disks/identity.ts";
+import { DiskLedger } from "../../../src/daemon/checks/disks/ledger.ts";
+import type { LocalDisk } from "../../../src/daemon/checks/disks/scan.ts";
 import { parseMountTable } from "../../../src/daemon/checks/disks/mount_table.ts";
 import { findWriteFault } from "../../../src/daemon/checks/disks/read_only.ts";
 import { findMounts } from "../../../src/daemon/checks/disks/mounts.ts";
@@ -171,4 +174,25 @@ Deno.test("the unit file decides whether an active mount is meant to be read-onl
   };
   assertEquals(await isReadOnly("[Mount]\nOptions=errors=remount-ro"), false);
   assertEquals(await isReadOnly("[Mount]\n  Options = noatime,ro\r\n"), true);
+});
+
+Deno.test("hb frees a stopped resource's disk only if it has not seen the disk free since", () => {
+  const resource = asResourceId("fs");
+  const diskAt = (table: string): LocalDisk => ({
+    mount: {
+      ...{ resource, path: "/srv", source: "/dev/san", type: "", unit: null, stopped: [] },
+      ...{ isReadOnly: false, isRequired: true, startsAtBoot: false, hasProvider: false },
+    },
+    ...{ device: { path: "/dev/san", number: 2064 }, hidden: null, identity: UNKNOWN_IDENTITY },
+    places: parseMountTable(table),
+  });
+  const [mounted, free] = [diskAt("7 1 8:16 / /mnt rw - ext4 /dev/san rw"), diskAt("")];
+  const mayFreeAfter = (...scans: LocalDisk[]): boolean => {
+    const ledger = new DiskLedger(() => []);
+    ledger.enter(resource, "stopped");
+    for (const disk of scans) ledger.update([disk], new Set());
+    return ledger.mayFree(mounted);
+  };
+  assert(mayFreeAfter(mounted));
+  assert(!mayFreeAfter(mounted, free, mounted));
 });

@@ -185,12 +185,12 @@ Deno.test("a missing link or environment file counts only if the start has not m
     const generated = env("DATA=/var/lib/a", `EnvironmentFiles=${made} (ignore_errors=yes)`);
     const link = (): Promise<void> => Deno.symlink("/srv/data", made);
     const write = (): Promise<void> => Deno.writeTextFile(made, "DATA=/srv/data/a");
-    const chowned = async (): Promise<void> => {
+    const copied = async (): Promise<void> => {
       await link();
       await runHostUtility(["touch", "--no-dereference", "--date=yesterday", made]);
     };
     const cases = [
-      [chowned, linked, linked, 0, "otherData"],
+      [copied, linked, linked, 0, undefined],
       [link, linked, linked, 0, undefined],
       [link, linked, linked, -3600, undefined],
       [link, linked, linked, 3600, "otherData"],
@@ -218,4 +218,16 @@ Deno.test("the age of a permanent share does not excuse a missing link", () =>
     await Deno.remove(`${folder}/link`);
     const other = { ...await survey("app", linked), node: "n2" };
     assertEquals(findDataMismatch("app", one, other)?.kind, "otherData");
+  }));
+
+Deno.test("a chown after the start does not make a link new", () =>
+  inFolder(async (folder) => {
+    await Deno.symlink("/srv/data", `${folder}/link`);
+    // The start's margin of ten seconds begins between the link's creation and the chown.
+    const active = startedIn(11, env(`DATA=${folder}/link/a`));
+    await new Promise((resolve) => setTimeout(resolve, 1200));
+    await runHostUtility(["chown", "--no-dereference", `${Deno.uid()}`, `${folder}/link`]);
+    assertEquals((await survey("app", active)).paths.map(({ hasNewLink }) => hasNewLink), [
+      undefined,
+    ]);
   }));

@@ -32,6 +32,8 @@ export class DiskLedger {
   readonly #owed = new Set<string>();
   readonly #busy = new Map<string, Finding | null>();
   readonly #stale = new Set<string>();
+  /** These were free after hb last used them, so a present mount is an administrator's. */
+  readonly #released = new Set<string>();
   /** Another unit needs these, and they may be the node's own. */
   #needed: ReadonlySet<string> = new Set();
 
@@ -77,7 +79,8 @@ export class DiskLedger {
   mayFree = (disk: LocalDisk): boolean => {
     const { isMounted, unit, atStop, resource, path } = this.#reportOf(disk);
     return isMounted && atStop === (unit === null ? "held" : "unmounted") &&
-      this.phaseOf(resource) === "stopped" && !this.isStale(path) && !this.isMountedTwice(disk) &&
+      this.phaseOf(resource) === "stopped" && !this.#released.has(path) && !this.isStale(path) &&
+      !this.isMountedTwice(disk) &&
       !this.isOwn(disk);
   };
 
@@ -88,7 +91,10 @@ export class DiskLedger {
   enter(id: ResourceId, phase: Phase): void {
     if (phase !== this.phaseOf(id) && this.disksOf(id).length > 0) this.version += 1;
     this.#phases.set(id, phase);
-    if (phase === "starting") this.disksOf(id).forEach(({ mount }) => this.#owed.add(mount.path));
+    for (const { mount: { path } } of this.isActive(id) ? this.disksOf(id) : []) {
+      this.#released.delete(path);
+      if (phase === "starting") this.#owed.add(path);
+    }
   }
 
   /** Records that the kernel has confirmed the device as free. */
@@ -178,6 +184,7 @@ export class DiskLedger {
 
   #forget(path: string): void {
     for (const one of [this.#owed, this.#busy, this.#stale]) one.delete(path);
+    this.#released.add(path);
   }
 
   #factsOf(disk: LocalDisk): Disk {

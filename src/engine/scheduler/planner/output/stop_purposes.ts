@@ -1,5 +1,5 @@
 /** Gives each stop its purpose, which decides how its node treats a disk (`model/state/disk.ts`). */
-import { type ClusterConfig, isIpAddressAgent, type StopPurpose } from "../../../../model/mod.ts";
+import { BLOCK_DEVICE_AGENT, type ClusterConfig, type StopPurpose } from "../../../../model/mod.ts";
 import type { Reason } from "../../problem.ts";
 import type { Schedule, Step } from "../../terms.ts";
 
@@ -13,13 +13,13 @@ export function purposesOf(
   const stops = steps.filter(({ task }) => task === "stop");
   if (stops.length === 0) return new Map();
   const starts = new Set(steps.flatMap(({ task, copy }) => task === "start" ? copy : []));
-  const addresses = new Set(
-    resources.flatMap(({ id, agent }) => isIpAddressAgent(agent) ? id : []),
+  const volumes = new Set(
+    resources.flatMap(({ id, agent }) => BLOCK_DEVICE_AGENT.test(agent.type) ? id : []),
   );
-  // Any later stop may be that of a volume, which fails while the disk on it is not free.
+  // A volume cannot stop while the disk on it is not free.
   const followed = new Set(
     steps.filter(({ task, copy }) =>
-      (task === "stop" || task === "demote") && !addresses.has(copy.service.member.id)
+      (task === "stop" || task === "demote") && volumes.has(copy.service.member.id)
     ).flatMap(({ after }) => after),
   );
   for (const { after } of followed) after.forEach((one) => followed.add(one));
