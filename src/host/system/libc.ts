@@ -201,7 +201,7 @@ const open = () =>
       unshare: { parameters: ["i32"], result: "i32" },
       setns: { parameters: ["i32", "i32"], result: "i32" },
       fchdir: { parameters: ["i32"], result: "i32" },
-      mount: { parameters: ["pointer", "buffer", "pointer", "u64", "pointer"], result: "i32" },
+      mount: { parameters: ["buffer", "buffer", "buffer", "u64", "buffer"], result: "i32" },
       umount2: { parameters: ["buffer", "i32"], result: "i32" },
       fnmatch: { parameters: ["buffer", "buffer", "i32"], result: "i32" },
       strerror: { parameters: ["i32"], result: "pointer" },

@@ -134,3 +134,14 @@ test("an idle service in a user namespace only loses its copy", async () => {
   const { log, finding, alive } = await play(setup, {});
   assertEquals([finding.isClaimed, alive], [false, "sandbox"], log);
 });
+
+test("a container cannot write in place of its lost volume, and a sandbox gets the next mount", async () => {
+  const setup = `mount $DEV /mnt/d; touch /mnt/d/file
+    user container 'mount --bind /mnt/d /mnt/e' unshare --mount --propagation private
+    user sandbox 'mount --bind /mnt/d /mnt/d' unshare --mount --propagation slave`;
+  const after = `if touch /proc/$(pgrep -x container)/root/mnt/e/lost 2>/dev/null; then exit 1; fi
+    if mountpoint -q /mnt/d; then exit 1; fi
+    mount $DEV /mnt/d; test -e /proc/$(pgrep -x sandbox)/root/mnt/d/file`;
+  const { log, finding, alive } = await play(setup, { after });
+  assertEquals([finding.isClaimed, alive], [false, "container sandbox"], log);
+});

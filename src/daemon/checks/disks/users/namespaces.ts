@@ -17,6 +17,7 @@ export interface Namespace {
 
 const CLONE_FS = 0x200;
 const CLONE_NEWNS = 0x20000;
+const MS_RDONLY = 1;
 const MS_REC = 0x4000;
 const MS_PRIVATE = 0x40000;
 const UMOUNT_NOFOLLOW = 8;
@@ -115,7 +116,7 @@ function isOnDevice({ superblock, source }: MountEntry, number: number): boolean
 
 /** Returns the mounts that it has unmounted. A busy or covered one stays. */
 export const unmount = (
-  { handle }: Namespace,
+  { handle, isOwn, table }: Namespace,
   mounts: readonly MountEntry[],
   { superblocks }: Selection,
 ): readonly MountEntry[] =>
@@ -126,7 +127,17 @@ export const unmount = (
       if (!isReachable(nested)) continue;
       libc().mount(null, cString(nested.path), null, BigInt(MS_REC | MS_PRIVATE), null);
     }
-    return mounts.filter((one) =>
+    const gone = mounts.filter((one) =>
       isReachable(one) && libc().umount2(cString(one.path), UMOUNT_NOFOLLOW) === 0
     );
+    // No later mount reaches a private copy. Its container must not write to the directory beneath.
+    for (const { path, groups, parent } of isOwn ? [] : gone) {
+      const above = table.find(({ id }) => id === parent);
+      if (groups.length > 0 || above === undefined || above.isShared || mounts.includes(above)) {
+        continue;
+      }
+      const [name, type, options] = ["hb", "tmpfs", "mode=0"].map(cString);
+      libc().mount(name!, cString(path), type!, BigInt(MS_RDONLY), options!);
+    }
+    return gone;
   }) ?? [];
