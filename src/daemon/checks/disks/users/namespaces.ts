@@ -1,4 +1,5 @@
 /** Finds the mounts of a target in every mount namespace, and unmounts them there. */
+import { isWithin } from "../../../../base/mod.ts";
 import { cString, libc, O_CLOEXEC, O_PATH } from "../../../../host/system/libc.ts";
 import { majorOf, minorOf } from "../devices.ts";
 import { type MountEntry, parseMountTable } from "../mount_table.ts";
@@ -77,12 +78,17 @@ export interface Selection {
   readonly superblocks: ReadonlySet<string>;
   /** The target's mounts and the mounts on them, each before its parent. */
   readonly mounts: ReadonlyMap<Namespace, readonly MountEntry[]>;
+  /** True if the target's next mount will propagate to the place of this copy. */
+  readonly returnsAt: (copy: MountEntry, parent: MountEntry) => boolean;
 }
 
 export function select({ path, device }: Target, namespaces: readonly Namespace[]): Selection {
   const all = namespaces.flatMap(({ table }) => table);
-  const tops = namespaces.flatMap(({ isOwn, table }) => isOwn ? table : [])
-    .filter((one) => one.path === path);
+  const own = namespaces.flatMap(({ isOwn, table }) => isOwn ? table : []);
+  const tops = own.filter((one) => one.path === path);
+  const groups = own.flatMap((one) => isWithin(path, one.path) ? one.groups : []);
+  const returnsAt: Selection["returnsAt"] = (copy, parent) =>
+    copy.path.endsWith(path) && parent.groups.some((one) => groups.includes(one));
   const superblocks = new Set(
     device === null ? tops.map(({ superblock }) => superblock) : [
       `${majorOf(device.number)}:${minorOf(device.number)}`,
@@ -101,7 +107,11 @@ export function select({ path, device }: Target, namespaces: readonly Namespace[
     const order = [...found].reverse().sort((a, b) => b.path.length - a.path.length);
     return [namespace, order] as const;
   });
-  return { superblocks, mounts: new Map(mounts.filter(([, found]) => found.length > 0)) };
+  return {
+    superblocks,
+    returnsAt,
+    mounts: new Map(mounts.filter(([, found]) => found.length > 0)),
+  };
 }
 
 function isOnDevice({ superblock, source }: MountEntry, number: number): boolean {
@@ -118,7 +128,7 @@ function isOnDevice({ superblock, source }: MountEntry, number: number): boolean
 export const unmount = (
   { handle, isOwn, table }: Namespace,
   mounts: readonly MountEntry[],
-  { superblocks }: Selection,
+  { superblocks, returnsAt }: Selection,
 ): readonly MountEntry[] =>
   inside(handle, () => {
     const isReachable = ({ id, path }: MountEntry): boolean => mountIdAt(path, ".") === id;
@@ -130,14 +140,12 @@ export const unmount = (
     const gone = mounts.filter((one) =>
       isReachable(one) && libc().umount2(cString(one.path), UMOUNT_NOFOLLOW) === 0
     );
-    // No later mount reaches a private copy. Its container must not write to the directory beneath.
-    for (const { path, groups, parent } of isOwn ? [] : gone) {
-      const above = table.find(({ id }) => id === parent);
-      if (groups.length > 0 || above === undefined || above.isShared || mounts.includes(above)) {
-        continue;
-      }
+    // A container must not write to the directory beneath its lost volume.
+    for (const one of isOwn ? [] : gone) {
+      const above = table.find(({ id }) => id === one.parent);
+      if (!above || above.isShared || mounts.includes(above) || returnsAt(one, above)) continue;
       const [name, type, options] = ["hb", "tmpfs", "mode=0"].map(cString);
-      libc().mount(name!, cString(path), type!, BigInt(MS_RDONLY), options!);
+      libc().mount(name!, cString(one.path), type!, BigInt(MS_RDONLY), options!);
     }
     return gone;
   }) ?? [];
