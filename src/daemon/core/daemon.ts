@@ -84,7 +84,7 @@ import { createHostPowerControl, selfFenceHost } from "../fence/panic.ts";
 import { prefetchAndLockProgramPages } from "../../host/system/realtime.ts";
 import { adviseOnPerl } from "../agent/perl.ts";
 import { verifyCrmAttributeIsRunnable } from "../agent/tools.ts";
-import { AgentRunner, runAgentOperation } from "../agent/run_agent.ts";
+import { AgentRunner } from "../agent/run_agent.ts";
 import { DiskOperations } from "../checks/disks/operations.ts";
 import { FenceOperationRunner } from "../fence/run_fence.ts";
 import { detectWatchdogResetOncePerBoot } from "../fence/watchdog_reset.ts";
@@ -301,7 +301,7 @@ export class Daemon {
     });
     this.#disks = new DiskOperations(
       this.#services.disks,
-      (operation) => runAgentOperation(operation, agents),
+      agents,
       (text) => this.#logger.warning(text),
       (id) => {
         const isBlocked = this.#driver.snapshot().units.some(({ isDiskBusy, resources }) =>

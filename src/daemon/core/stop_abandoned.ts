@@ -7,7 +7,7 @@ import { asNodeName, type ClusterConfig, type NodeName } from "../../model/mod.t
 import { LeftoverResourceStopper } from "../../engine/node/mod.ts";
 import { describeEvent } from "../../views/status/mod.ts";
 import { AgentTraitsCache } from "../agent/metadata.ts";
-import { AgentRunner, runAgentOperation } from "../agent/run_agent.ts";
+import { AgentRunner } from "../agent/run_agent.ts";
 import { setPermitFor } from "../agent/start_guard/permit.ts";
 import { mayMount } from "../checks/disks/mounts.ts";
 import { DiskOperations } from "../checks/disks/operations.ts";
@@ -117,11 +117,7 @@ async function runStops(
   const host = buildAgentExecutionEnvironment(config.name, self, paths);
   const done = Promise.withResolvers<void>();
   const watch = new DiskWatch(self, () => config, () => {});
-  const disks = new DiskOperations(
-    watch,
-    (one) => runAgentOperation(one, host),
-    (text) => logger.warning(text),
-  );
+  const disks = new DiskOperations(watch, host, (text) => logger.warning(text));
   const runner = new AgentRunner(
     host,
     (operation, outcome, took) => {

@@ -136,12 +136,19 @@ test("an idle service in a user namespace only loses its copy", async () => {
 });
 
 test("a container cannot write in place of its lost volume, and a sandbox gets the next mount", async () => {
-  const setup = `mount $DEV /mnt/d; touch /mnt/d/file
-    user container 'mount --bind /mnt/d /mnt/e' unshare --mount --propagation private
-    user sandbox 'mount --bind /mnt/d /mnt/d' unshare --mount --propagation slave`;
-  const after = `if touch /proc/$(pgrep -x container)/root/mnt/e/lost 2>/dev/null; then exit 1; fi
+  const setup = `mount $DEV /mnt/d; mkdir /mnt/d/cache /mnt/p; touch /mnt/d/file /mnt/f
+    user container 'mount --bind /mnt/d /mnt/e; mount --bind /mnt/d/file /mnt/f; mount --make-rshared /' unshare --mount --propagation private
+    user sandbox 'mount --bind /mnt/d /mnt/d; mount --make-rshared /' unshare --mount --propagation slave
+    user renamed 'mount --rbind /mnt /mnt/p; mount -t tmpfs none /mnt/p/d/cache' unshare --mount --propagation slave`;
+  const after = `root() { echo /proc/$(pgrep -x $1)/root/mnt; }
+    for lost in $(root container)/e/lost $(root container)/f $(root sandbox)/d/lost; do
+      if touch $lost 2>/dev/null; then echo "wrote $lost"; exit 1; fi
+    done
     if mountpoint -q /mnt/d; then exit 1; fi
-    mount $DEV /mnt/d; test -e /proc/$(pgrep -x sandbox)/root/mnt/d/file`;
+    for round in 1 2; do
+      mount $DEV /mnt/d; touch $(root sandbox)/d/cache/a $(root renamed)/p/d/cache/b; umount /mnt/d
+    done
+    mount $DEV /mnt/d; rm /mnt/d/cache/a /mnt/d/cache/b`;
   const { log, finding, alive } = await play(setup, { after });
-  assertEquals([finding.isClaimed, alive], [false, "container sandbox"], log);
+  assertEquals([finding.isClaimed, alive], [false, "container renamed sandbox"], log);
 });

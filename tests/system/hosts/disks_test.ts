@@ -214,6 +214,18 @@ hostScenario("a disk that a unit requires is never mounted twice", {}, async (ho
 
   await step("a move frees a mount resource", movesOffUntidyHost);
 
+  await step("a killed daemon's stop ends nothing that its successor has started", async () => {
+    await startUser(n1, "backup");
+    await n1.shell(`hb restart ${GROUP_NAME} --no-wait
+      until pgrep -f 'internal-disk-user[s]'; do sleep 0.02; done
+      systemctl kill --kill-who=main -s KILL hb
+      while pgrep -f 'internal-disk-user[s]'; do
+        if systemctl is-active nginx && systemctl is-active backup; then exit 1; fi; sleep 0.05
+      done`);
+    await awaitBothReportActive(hosts, "n1");
+    assertEquals([mounters(), await survivors(n1)], ["n1", []]);
+  });
+
   await step("a restart leaves a container its copy of the mount", async () => {
     for (const user of ["container", "logReader"] as const) await startUser(n1, user);
     await n1.shell(`hb restart ${GROUP_NAME} &&

@@ -84,7 +84,7 @@ Deno.test("only a stop after which the service can return may leave its disk bus
   const purposeOf = async (
     play: (rig: Rig) => unknown,
     threshold = 1,
-    first = "cache",
+    first = "redis",
   ): Promise<unknown> => {
     const defaults = ['monitor = "1s"', `migration_threshold = ${threshold}`];
     const rig = Rig.settled({
@@ -107,7 +107,9 @@ Deno.test("only a stop after which the service can return may leave its disk bus
   const crash = (rig: Rig) => rig.host(n1).running.delete(asResourceId("ledger"));
   const restart = (rig: Rig) => hb(rig, n2, "restart data");
   assertEquals(await purposeOf(restart), "restart,restart");
-  assertEquals(await purposeOf(restart, 1, "LVM-activate"), "planned,restart");
+  for (const volume of ["LVM-activate", "vdo-vol"]) {
+    assertEquals(await purposeOf(restart, 1, volume), "planned,restart", volume);
+  }
   assertEquals(await purposeOf(crash, 3), "restart");
   assertEquals(await purposeOf(crash), "final,final");
   assertEquals(await purposeOf((rig) => rig.sendInput(n1, { kind: "leave" })), "final,final");

@@ -91,7 +91,7 @@ export class DiskLedger {
   enter(id: ResourceId, phase: Phase): void {
     if (phase !== this.phaseOf(id) && this.disksOf(id).length > 0) this.version += 1;
     this.#phases.set(id, phase);
-    for (const { mount: { path } } of this.isActive(id) ? this.disksOf(id) : []) {
+    for (const { mount: { path } } of phase === "stopped" ? [] : this.disksOf(id)) {
       this.#released.delete(path);
       if (phase === "starting") this.#owed.add(path);
     }

@@ -10,8 +10,8 @@ export interface MountEntry {
   readonly path: string;
   /** The peer groups whose unmounts reach it. Empty for a private mount. */
   readonly groups: readonly string[];
-  /** A mount below it also appears in other places. */
-  readonly isShared: boolean;
+  /** The peer group that its own mounts reach, if it has one. */
+  readonly peers: string | undefined;
   readonly type: string;
   readonly source: string;
   /** Those of the superblock, which all its mounts share. */
@@ -26,7 +26,7 @@ export const parseMountTable = (text: string): readonly MountEntry[] =>
     const groups = tags.flatMap((tag) => tag.split(":")[1] ?? []);
     return {
       ...{ id: Number(id), parent: Number(parent), superblock, root, path, groups, type, source },
-      isShared: tags.some((tag) => tag.startsWith("shared:")),
+      peers: tags.find((tag) => tag.startsWith("shared:")),
       options: options.split(","),
     };
   });

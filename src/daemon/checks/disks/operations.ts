@@ -11,6 +11,7 @@
  * daemon ended in the middle of a stop. The stop is repeated once another node waits for that disk.
  */
 import {
+  type AgentExecutionEnvironment,
   createOneOffOperation,
   OCF,
   type RawAgentRunResult,
@@ -19,14 +20,7 @@ import {
 import { PeriodicTask } from "../../../host/system/periodic_task.ts";
 import type { Millis, ResourceConfig, ResourceId } from "../../../model/mod.ts";
 import { mayMount } from "./mounts.ts";
-import {
-  DiskStopper,
-  exited,
-  type Run,
-  type RunOneOff,
-  UNMOUNT_TIMEOUT,
-  verdictOf,
-} from "./stopper.ts";
+import { DiskStopper, exited, type Run, UNMOUNT_TIMEOUT, verdictOf } from "./stopper.ts";
 import type { DiskWatch } from "./watch.ts";
 
 const LEFT_INTERVAL: Millis = 1000;
@@ -39,11 +33,11 @@ export class DiskOperations {
   /** @param awaited returns a stopped resource if hb manages it here, and its disk blocks a start. */
   constructor(
     private readonly watch: DiskWatch,
-    private readonly runAgent: RunOneOff,
+    host: AgentExecutionEnvironment,
     log: (text: string) => void,
     private readonly awaited: (id: ResourceId) => ResourceConfig | undefined = () => undefined,
   ) {
-    this.#stopper = new DiskStopper(watch, runAgent, log);
+    this.#stopper = new DiskStopper(watch, host, log);
   }
 
   async around(operation: ResourceAgentOperation, run: Run): Promise<RawAgentRunResult> {
@@ -86,7 +80,9 @@ export class DiskOperations {
       const operation = createOneOffOperation(resource, "stop", UNMOUNT_TIMEOUT);
       const stop = { ...operation, purpose: "planned" } as const;
       ledger.adopt(disk);
-      const freeing = watch.excluding(() => this.#stopper.stop(stop, () => this.runAgent(stop)));
+      const freeing = watch.excluding(() =>
+        this.#stopper.stop(stop, () => this.#stopper.runAgent(stop))
+      );
       this.#freeing = freeing.catch(() => {});
       await freeing;
       // A failure of this stop reaches no engine, which still counts the resource as stopped.

@@ -3,23 +3,32 @@
  * busy one means for the stop. `release.ts` clears it.
  */
 import {
+  type AgentExecutionEnvironment,
   createOneOffOperation,
   interpretAgentOutcome,
   OCF,
   type RawAgentRunResult,
   type ResourceAgentOperation,
 } from "../../../engine/executor/mod.ts";
-import { type Millis, mountPointOf, type ResourceConfig } from "../../../model/mod.ts";
+import type { SpawnedChild } from "../../../host/process/child.ts";
+import { bootNow } from "../../../host/system/clock.ts";
+import {
+  instantAfter,
+  type Millis,
+  mountPointOf,
+  type ResourceConfig,
+} from "../../../model/mod.ts";
+import { OrphanedAgentProcessTracker } from "../../agent/leftovers.ts";
+import { runAgentOperation } from "../../agent/run_agent.ts";
 import { findDevice } from "./devices.ts";
 import { isNeeded } from "./mounts.ts";
 import { isFree, release, type Released } from "./release.ts";
 import type { LocalDisk } from "./scan.ts";
+import type { AskKernel } from "./users/client.ts";
 import { describeHolders, type Finding, type Target } from "./users/format.ts";
 import type { DiskWatch } from "./watch.ts";
 
 export type Run = () => Promise<RawAgentRunResult>;
-/** Runs an operation that the engine has not ordered. */
-export type RunOneOff = (operation: ResourceAgentOperation) => Promise<RawAgentRunResult>;
 
 /** The time between SIGTERM and SIGKILL. Without a DC, a watchdog may be running out. */
 const GRACE: Readonly<Record<"ordered" | "local", Millis>> = { ordered: 2000, local: 200 };
@@ -37,9 +46,21 @@ export const exited = (status: number, output: string = ""): RawAgentRunResult =
 export class DiskStopper {
   constructor(
     private readonly watch: DiskWatch,
-    private readonly runAgent: RunOneOff,
+    private readonly host: AgentExecutionEnvironment,
     private readonly log: (text: string) => void,
   ) {}
+
+  /** Runs an operation that the engine has not ordered. */
+  runAgent(operation: ResourceAgentOperation): Promise<RawAgentRunResult> {
+    const spawned = this.#tracker(operation.resource, operation.timeout);
+    return runAgentOperation(operation, this.host, { spawned });
+  }
+
+  /** A child that outlives this daemon must not end what its successor starts. */
+  #tracker({ id }: ResourceConfig, timeout: Millis): (child: SpawnedChild) => void {
+    const leftovers = new OrphanedAgentProcessTracker(this.host.stateDir);
+    return (child) => leftovers.note(id, child, instantAfter(bootNow(), timeout));
+  }
 
   async stop(operation: ResourceAgentOperation, run: Run): Promise<RawAgentRunResult> {
     const [{ watch }, { resource }] = [this, operation];
@@ -160,7 +181,9 @@ export class DiskStopper {
     const grace = forbidsSignals(resource) ? null : isLocal ? GRACE.local : GRACE.ordered;
     const isStopped = (outcome: RawAgentRunResult): boolean =>
       verdictOf(operation, outcome) === "done";
-    const { ledger, ask } = this.watch;
+    const { ledger } = this.watch;
+    const ask: AskKernel = (request, limit) =>
+      this.watch.ask(request, limit, this.#tracker(resource, limit));
     const isAgentFirst = resource.agent.class === "systemd" ||
       SIGNAL_PARAMS.some((name) => name in resource.params);
     const released = await release(

@@ -1,5 +1,4 @@
 /** Finds the mounts of a target in every mount namespace, and unmounts them there. */
-import { isWithin } from "../../../../base/mod.ts";
 import { cString, libc, O_CLOEXEC, O_PATH } from "../../../../host/system/libc.ts";
 import { majorOf, minorOf } from "../devices.ts";
 import { type MountEntry, parseMountTable } from "../mount_table.ts";
@@ -19,6 +18,8 @@ export interface Namespace {
 const CLONE_FS = 0x200;
 const CLONE_NEWNS = 0x20000;
 const MS_RDONLY = 1;
+const MS_REMOUNT = 0x20;
+const MS_BIND = 0x1000;
 const MS_REC = 0x4000;
 const MS_PRIVATE = 0x40000;
 const UMOUNT_NOFOLLOW = 8;
@@ -78,17 +79,15 @@ export interface Selection {
   readonly superblocks: ReadonlySet<string>;
   /** The target's mounts and the mounts on them, each before its parent. */
   readonly mounts: ReadonlyMap<Namespace, readonly MountEntry[]>;
-  /** True if the target's next mount will propagate to the place of this copy. */
-  readonly returnsAt: (copy: MountEntry, parent: MountEntry) => boolean;
+  /** The peer groups of the daemon's namespace. */
+  readonly ownPeers: ReadonlySet<string | undefined>;
 }
 
 export function select({ path, device }: Target, namespaces: readonly Namespace[]): Selection {
   const all = namespaces.flatMap(({ table }) => table);
   const own = namespaces.flatMap(({ isOwn, table }) => isOwn ? table : []);
   const tops = own.filter((one) => one.path === path);
-  const groups = own.flatMap((one) => isWithin(path, one.path) ? one.groups : []);
-  const returnsAt: Selection["returnsAt"] = (copy, parent) =>
-    copy.path.endsWith(path) && parent.groups.some((one) => groups.includes(one));
+  const ownPeers = new Set(own.flatMap(({ peers }) => peers ?? []));
   const superblocks = new Set(
     device === null ? tops.map(({ superblock }) => superblock) : [
       `${majorOf(device.number)}:${minorOf(device.number)}`,
@@ -107,11 +106,7 @@ export function select({ path, device }: Target, namespaces: readonly Namespace[
     const order = [...found].reverse().sort((a, b) => b.path.length - a.path.length);
     return [namespace, order] as const;
   });
-  return {
-    superblocks,
-    returnsAt,
-    mounts: new Map(mounts.filter(([, found]) => found.length > 0)),
-  };
+  return { superblocks, ownPeers, mounts: new Map(mounts.filter(([, found]) => found.length > 0)) };
 }
 
 function isOnDevice({ superblock, source }: MountEntry, number: number): boolean {
@@ -128,7 +123,7 @@ function isOnDevice({ superblock, source }: MountEntry, number: number): boolean
 export const unmount = (
   { handle, isOwn, table }: Namespace,
   mounts: readonly MountEntry[],
-  { superblocks, returnsAt }: Selection,
+  { superblocks, ownPeers }: Selection,
 ): readonly MountEntry[] =>
   inside(handle, () => {
     const isReachable = ({ id, path }: MountEntry): boolean => mountIdAt(path, ".") === id;
@@ -140,12 +135,14 @@ export const unmount = (
     const gone = mounts.filter((one) =>
       isReachable(one) && libc().umount2(cString(one.path), UMOUNT_NOFOLLOW) === 0
     );
-    // A container must not write to the directory beneath its lost volume.
-    for (const one of isOwn ? [] : gone) {
-      const above = table.find(({ id }) => id === one.parent);
-      if (!above || above.isShared || mounts.includes(above) || returnsAt(one, above)) continue;
-      const [name, type, options] = ["hb", "tmpfs", "mode=0"].map(cString);
-      libc().mount(name!, cString(one.path), type!, BigInt(MS_RDONLY), options!);
+    // A container must not write to what lies beneath its lost volume. Unlike a new file system, a
+    // bind mount keeps its parent's propagation, so a disk that returns still appears on top.
+    for (const { path, parent } of isOwn ? [] : gone) {
+      const above = table.find(({ id }) => id === parent);
+      if (!above || ownPeers.has(above.peers) || mounts.includes(above)) continue;
+      const place = cString(path);
+      if (libc().mount(place, place, null, BigInt(MS_BIND), null) !== 0) continue;
+      libc().mount(null, place, null, BigInt(MS_BIND | MS_REMOUNT | MS_RDONLY), null);
     }
     return gone;
   }) ?? [];

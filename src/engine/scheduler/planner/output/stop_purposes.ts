@@ -1,10 +1,22 @@
 /** Gives each stop its purpose, which decides how its node treats a disk (`model/state/disk.ts`). */
-import { BLOCK_DEVICE_AGENT, type ClusterConfig, type StopPurpose } from "../../../../model/mod.ts";
+import {
+  type AgentRef,
+  BLOCK_DEVICE_AGENT,
+  type ClusterConfig,
+  isServiceAgent,
+  serviceOfAgent,
+  type StopPurpose,
+} from "../../../../model/mod.ts";
 import type { Reason } from "../../problem.ts";
 import type { Schedule, Step } from "../../terms.ts";
 
 /** These rule the node out, so a resource that stops for one of them cannot return. */
 const FAULTS: readonly Reason["kind"][] = ["failures", "cannotRun", "held", "noQuorum", "kept"];
+
+/** An OCF agent that hb does not know may provide a device too. */
+const mayBeVolume = (agent: AgentRef): boolean =>
+  BLOCK_DEVICE_AGENT.test(agent.type) || /^(ZFS$|systemd-cryptsetup@)/.test(agent.type) ||
+  (agent.class === "ocf" && isServiceAgent(agent) && serviceOfAgent(agent) === undefined);
 
 export function purposesOf(
   { steps }: Schedule,
@@ -14,7 +26,7 @@ export function purposesOf(
   if (stops.length === 0) return new Map();
   const starts = new Set(steps.flatMap(({ task, copy }) => task === "start" ? copy : []));
   const volumes = new Set(
-    resources.flatMap(({ id, agent }) => BLOCK_DEVICE_AGENT.test(agent.type) ? id : []),
+    resources.flatMap(({ id, agent }) => mayBeVolume(agent) ? id : []),
   );
   // A volume cannot stop while the disk on it is not free.
   const followed = new Set(
