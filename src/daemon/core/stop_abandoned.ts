@@ -9,7 +9,6 @@ import { describeEvent } from "../../views/status/mod.ts";
 import { AgentTraitsCache } from "../agent/metadata.ts";
 import { AgentRunner } from "../agent/run_agent.ts";
 import { setPermitFor } from "../agent/start_guard/permit.ts";
-import { mayMount } from "../checks/disks/mounts.ts";
 import { DiskOperations } from "../checks/disks/operations.ts";
 import { DiskWatch } from "../checks/disks/watch.ts";
 import { hostAddressTracker } from "../vip/vip.ts";
@@ -128,10 +127,9 @@ async function runStops(
     ({ level, text }) => logger[level](text),
     undefined,
     {
-      around: async (operation, run) => {
+      around: (operation, run) => {
         setPermitFor(operation.resource, operation.action);
-        if (mayMount(operation.resource)) await watch.scanIfDue();
-        return await disks.around(operation, run);
+        return disks.around(operation, run);
       },
       after: () => Promise.resolve(),
     },

@@ -215,6 +215,8 @@ hostScenario("a disk that a unit requires is never mounted twice", {}, async (ho
   await step("a move frees a mount resource", movesOffUntidyHost);
 
   await step("a killed daemon's stop ends nothing that its successor has started", async () => {
+    // The lease must outlast the restart, so that the successor starts the service here.
+    await n1.shell("hb set cluster.initdead 20s && hb set cluster.deadtime 10s");
     await startUser(n1, "backup");
     await n1.shell(`hb restart ${GROUP_NAME} --no-wait
       until pgrep -f 'internal-disk-user[s]'; do sleep 0.02; done

@@ -61,6 +61,8 @@ export class DiskLedger {
   /** A resource that is not probed yet counts as active. */
   phaseOf = (id: ResourceId): Phase => this.#phases.get(id) ?? "active";
 
+  isProbed = (id: ResourceId): boolean => this.#phases.has(id);
+
   isActive = (id: ResourceId): boolean => ["starting", "active"].includes(this.phaseOf(id));
 
   /** hb has mounted or adopted the disk, and has not seen it free since. */

@@ -3,7 +3,8 @@
  *
  * The planner decides from the reported disks whether a start would mount one twice, so a report
  * must not be older than an operation's result:
- * - A probe ends only after the first scan of its configuration.
+ * - A probe ends only after the first scan of its configuration. A stop without a probe, as after a
+ *   crash of the daemon, begins only then.
  * - A start reports its unmanaged disks as mounted before it begins.
  * - A stop reports whether it has freed its disks before it ends.
  *
@@ -43,6 +44,8 @@ export class DiskOperations {
   async around(operation: ResourceAgentOperation, run: Run): Promise<RawAgentRunResult> {
     const { action, resource } = operation;
     if (action === "monitor") return await this.#verified(operation, await run());
+    const isUnknown = action === "stop" && !this.watch.ledger.isProbed(resource.id);
+    if (isUnknown && mayMount(resource)) await this.watch.scanIfDue();
     const hasDisk = this.watch.ledger.disksOf(resource.id).length > 0;
     // Either wait lets the engine finish the step that has ordered this operation.
     await (hasDisk ? this.#freeing : null);

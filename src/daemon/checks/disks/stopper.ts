@@ -157,7 +157,9 @@ export class DiskStopper {
     if (shared === null || isRestart || operation.purpose === undefined) {
       if (await isNeeded(mount, this.watch.run)) return null;
       await run();
-      if (!isRestart && !await isFree(disk.device?.path ?? "")) ledger.noteBusy(disk, null);
+      // A new daemon may not know yet that the disk is shared, and frees it when a peer waits.
+      const isSettled = !isRestart && !operation.isLocal;
+      if (isSettled && !await isFree(disk.device?.path ?? "")) ledger.noteBusy(disk, null);
       return null;
     }
     const target = this.#isLast(disk) ? shared : { ...shared, device: null };
