@@ -219,11 +219,11 @@ hostScenario("a disk that a unit requires is never mounted twice", {}, async (ho
     await n1.shell("hb set cluster.initdead 20s && hb set cluster.deadtime 10s");
     await startUser(n1, "backup");
     await n1.shell(`hb restart ${GROUP_NAME} --no-wait
-      until pgrep -f 'internal-disk-user[s]'; do sleep 0.02; done
-      systemctl kill --kill-who=main -s KILL hb
-      while pgrep -f 'internal-disk-user[s]'; do
-        if systemctl is-active nginx && systemctl is-active backup; then exit 1; fi; sleep 0.05
-      done`);
+      until journalctl -u srv-data.mount --since -2s | grep busy; do sleep 0.02; done
+      until child=$(pgrep -nf 'internal-disk-user[s]'); do sleep 0.02; done
+      kill -STOP $child; systemctl kill --kill-who=main -s KILL hb; sleep 8
+      if systemctl is-active nginx && kill -0 $child; then exit 1; fi
+      kill -CONT $child`);
     await awaitBothReportActive(hosts, "n1");
     assertEquals([mounters(), await survivors(n1)], ["n1", []]);
   });
