@@ -145,9 +145,14 @@ export class AgentRunner {
         this.log({ level: "warning", text: `Cannot send SIGCONT to ${id}: ${error}` })
       );
     }
+    // An agent that the last daemon has left must exit before anything judges or stops the resource.
+    if (!isInProcessAgent(operation.resource.agent)) {
+      await this.#leftovers.settle(id, signal);
+      if (signal.aborted) return CANCELLED;
+    }
     const run: RunAgent = ({ signal: early, ...limits } = {}) => {
       early?.addEventListener("abort", () => this.cancel(operation.id));
-      return this.#runAlone(operation, signal, limits);
+      return this.#runTracked(operation, signal, limits);
     };
     // A built-in agent has no processes to track.
     const outcome = isVirtualIp(operation.resource.agent)
@@ -182,17 +187,13 @@ export class AgentRunner {
       CANCELLED;
   }
 
-  /**
-   * Runs the operation. If a previous run of the daemon left an agent running for this resource, it
-   * first waits for that agent to exit.
-   */
-  async #runAlone(
+  /** Runs the operation, and tracks its processes. */
+  async #runTracked(
     operation: ResourceAgentOperation,
     signal: AbortSignal,
     limits: Omit<Limits, "signal">,
   ): Promise<RawAgentRunResult> {
     const { resource: { id }, action } = operation;
-    await this.#leftovers.settle(id, signal);
     const spared = LEAVES_SERVICE.has(action) ? { sparedMark: newProcessTreeId() } : {};
     const changes = CHANGES_STATE.has(action);
     const spawned = (child: SpawnedChild) =>

@@ -81,7 +81,7 @@ settings() {
   get EnvironmentFiles "$own" | while read -r file _; do
     resolve "$file"
     if is_below_stop "$resolved" || [ ! -f "$resolved" ]; then continue; fi
-    stat -c @CHANGED=%Z -- "$resolved" && head -c 65536 "$resolved" && echo
+    echo "@CHANGED=$(made_at "$resolved")" && head -c 65536 "$resolved" && echo
   done
   echo @CHANGED=0
   echo "WorkingDirectory=$(get WorkingDirectory "$own" | tr -d '!')"

@@ -84,14 +84,14 @@ Deno.test("only a stop after which the service can return may leave its disk bus
   const purposeOf = async (
     play: (rig: Rig) => unknown,
     threshold = 1,
-    first = "redis",
+    first = "sim:redis",
   ): Promise<unknown> => {
     const defaults = ['monitor = "1s"', `migration_threshold = ${threshold}`];
     const rig = Rig.settled({
       nodes: 2,
       groups: ["data: files ledger prefer n1"],
       defaults,
-      resource: { files: [`agent = "ocf:sim:${first}"`] },
+      resource: { files: [`agent = "ocf:${first}"`] },
     });
     await play(rig);
     rig.run(5000);
@@ -107,9 +107,10 @@ Deno.test("only a stop after which the service can return may leave its disk bus
   const crash = (rig: Rig) => rig.host(n1).running.delete(asResourceId("ledger"));
   const restart = (rig: Rig) => hb(rig, n2, "restart data");
   assertEquals(await purposeOf(restart), "restart,restart");
-  for (const volume of ["LVM-activate", "vdo-vol"]) {
+  for (const volume of ["heartbeat:LVM-activate", "heartbeat:vdo-vol", "acme:store"]) {
     assertEquals(await purposeOf(restart, 1, volume), "planned,restart", volume);
   }
+  assertEquals(await purposeOf(restart, 1, "heartbeat:portblock"), "restart,restart");
   assertEquals(await purposeOf(crash, 3), "restart");
   assertEquals(await purposeOf(crash), "final,final");
   assertEquals(await purposeOf((rig) => rig.sendInput(n1, { kind: "leave" })), "final,final");

@@ -39,13 +39,24 @@ for (const action of ["start", "migrate_from"] as const) {
       first.run(operation("lsb:slow", action));
       const name = operation("lsb:slow", "start").resource.id;
       await eventually(() => Deno.stat(`${dir}/${name}.agent`).then(() => true, () => false));
-      const second = new AgentRunner(host, () => {
-        order.push(`probed, start ended: ${exists(ended)}`);
-        done.resolve();
-      });
+      const second = new AgentRunner(
+        host,
+        () => {
+          order.push(`probed, start ended: ${exists(ended)}`);
+          done.resolve();
+        },
+        undefined,
+        undefined,
+        undefined,
+        {
+          // The freeing of a disk starts children of its own.
+          around: (_, run) => (order.push(`wrapped, start ended: ${exists(ended)}`), run()),
+          after: () => Promise.resolve(),
+        },
+      );
       second.run(operation("lsb:slow", "probe"));
       await Promise.all([done.promise, firstDone.promise]);
-      assertEquals(order, ["probed, start ended: true"]);
+      assertEquals(order, ["wrapped, start ended: true", "probed, start ended: true"]);
     }));
 }
 

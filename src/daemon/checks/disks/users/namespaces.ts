@@ -1,4 +1,5 @@
 /** Finds the mounts of a target in every mount namespace, and unmounts them there. */
+import { isWithin } from "../../../../base/mod.ts";
 import { cString, libc, O_CLOEXEC, O_PATH } from "../../../../host/system/libc.ts";
 import { majorOf, minorOf } from "../devices.ts";
 import { type MountEntry, parseMountTable } from "../mount_table.ts";
@@ -81,6 +82,8 @@ export interface Selection {
   readonly mounts: ReadonlyMap<Namespace, readonly MountEntry[]>;
   /** The peer groups of the daemon's namespace. */
   readonly ownPeers: ReadonlySet<string | undefined>;
+  /** The peer groups to which the target's next mount will propagate. */
+  readonly reached: ReadonlySet<string>;
 }
 
 export function select({ path, device }: Target, namespaces: readonly Namespace[]): Selection {
@@ -106,7 +109,13 @@ export function select({ path, device }: Target, namespaces: readonly Namespace[
     const order = [...found].reverse().sort((a, b) => b.path.length - a.path.length);
     return [namespace, order] as const;
   });
-  return { superblocks, ownPeers, mounts: new Map(mounts.filter(([, found]) => found.length > 0)) };
+  const reached = new Set(own.flatMap((one) => isWithin(path, one.path) ? one.groups : []));
+  return {
+    superblocks,
+    ownPeers,
+    reached,
+    mounts: new Map(mounts.filter(([, found]) => found.length > 0)),
+  };
 }
 
 function isOnDevice({ superblock, source }: MountEntry, number: number): boolean {
@@ -123,7 +132,7 @@ function isOnDevice({ superblock, source }: MountEntry, number: number): boolean
 export const unmount = (
   { handle, isOwn, table }: Namespace,
   mounts: readonly MountEntry[],
-  { superblocks, ownPeers }: Selection,
+  { superblocks, ownPeers, reached }: Selection,
 ): readonly MountEntry[] =>
   inside(handle, () => {
     const isReachable = ({ id, path }: MountEntry): boolean => mountIdAt(path, ".") === id;
@@ -135,12 +144,21 @@ export const unmount = (
     const gone = mounts.filter((one) =>
       isReachable(one) && libc().umount2(cString(one.path), UMOUNT_NOFOLLOW) === 0
     );
-    // A container must not write to what lies beneath its lost volume. Unlike a new file system, a
-    // bind mount keeps its parent's propagation, so a disk that returns still appears on top.
+    // A container must not use what lies beneath its lost volume.
     for (const { path, parent } of isOwn ? [] : gone) {
       const above = table.find(({ id }) => id === parent);
       if (!above || ownPeers.has(above.peers) || mounts.includes(above)) continue;
       const place = cString(path);
+      const isCovered = !above.groups.some((one) => reached.has(one)) &&
+        libc().mount(
+          cString("hb"),
+          place,
+          cString("tmpfs"),
+          BigInt(MS_RDONLY),
+          cString("mode=0"),
+        ) === 0;
+      if (isCovered) continue;
+      // A bind mount also covers a file, and lets a disk that returns appear on top.
       if (libc().mount(place, place, null, BigInt(MS_BIND), null) !== 0) continue;
       libc().mount(null, place, null, BigInt(MS_BIND | MS_REMOUNT | MS_RDONLY), null);
     }

@@ -13,10 +13,15 @@ import type { Schedule, Step } from "../../terms.ts";
 /** These rule the node out, so a resource that stops for one of them cannot return. */
 const FAULTS: readonly Reason["kind"][] = ["failures", "cannotRun", "held", "noQuorum", "kept"];
 
-/** An OCF agent that hb does not know may provide a device too. */
+/** The stock agents that provide a device, beside those of `BLOCK_DEVICE_AGENT`. */
+const VOLUME =
+  /^(ZFS|vdo-vol|AoEtarget|Evms\w+|ManageRAID|ServeRAID|LinuxSCSI|ICP|clvm|lvmlockd|gcp-pd-move|openstack-cinder-volume|systemd-cryptsetup@.*)$/;
+
+/** Another vendor's OCF agent that hb does not know may provide a device too. */
 const mayBeVolume = (agent: AgentRef): boolean =>
-  BLOCK_DEVICE_AGENT.test(agent.type) || /^(ZFS$|systemd-cryptsetup@)/.test(agent.type) ||
-  (agent.class === "ocf" && isServiceAgent(agent) && serviceOfAgent(agent) === undefined);
+  BLOCK_DEVICE_AGENT.test(agent.type) || VOLUME.test(agent.type) ||
+  (agent.class === "ocf" && !["heartbeat", "pacemaker"].includes(agent.provider) &&
+    isServiceAgent(agent) && serviceOfAgent(agent) === undefined);
 
 export function purposesOf(
   { steps }: Schedule,
