@@ -144,7 +144,7 @@ test("a container cannot write in place of its lost volume, and a sandbox gets t
     for lost in $(root container)/e/lost $(root container)/f $(root sandbox)/d/lost; do
       if touch $lost 2>/dev/null; then echo "wrote $lost"; exit 1; fi
     done
-    test "$(stat -c %a $(root container)/e)" = 0 || { echo "a mirror can read it"; exit 1; }
+    if ls $(root container)/e || cat $(root container)/f; then echo "a mirror can read it"; exit 1; fi
     if mountpoint -q /mnt/d; then exit 1; fi
     for round in 1 2; do
       mount $DEV /mnt/d; touch $(root sandbox)/d/cache/a $(root renamed)/p/d/cache/b; umount /mnt/d

@@ -1,6 +1,7 @@
 /** Finds the mounts of a target in every mount namespace, and unmounts them there. */
 import { isWithin } from "../../../../base/mod.ts";
-import { cString, libc, O_CLOEXEC, O_PATH } from "../../../../host/system/libc.ts";
+import { statOrNull } from "../../../../host/file/stat.ts";
+import { cString, libc, O_CLOEXEC, O_PATH, O_RDWR } from "../../../../host/system/libc.ts";
 import { majorOf, minorOf } from "../devices.ts";
 import { type MountEntry, parseMountTable } from "../mount_table.ts";
 import type { Target } from "./format.ts";
@@ -129,12 +130,16 @@ function isOnDevice({ superblock, source }: MountEntry, number: number): boolean
 }
 
 /** Returns the mounts that it has unmounted. A busy or covered one stays. */
-export const unmount = (
+export function unmount(
   { handle, isOwn, table }: Namespace,
   mounts: readonly MountEntry[],
   { superblocks, ownPeers, reached }: Selection,
-): readonly MountEntry[] =>
-  inside(handle, () => {
+): readonly MountEntry[] {
+  // A container may have no such device.
+  const fuse = isOwn
+    ? []
+    : mounts.map(() => libc().open(cString("/dev/fuse"), O_RDWR | O_CLOEXEC, 0));
+  const gone = inside(handle, () => {
     const isReachable = ({ id, path }: MountEntry): boolean => mountIdAt(path, ".") === id;
     // Otherwise the unmount of a chroot's dev/pts would propagate to the host's own /dev/pts.
     for (const nested of mounts.filter(({ superblock }) => !superblocks.has(superblock))) {
@@ -144,23 +149,31 @@ export const unmount = (
     const gone = mounts.filter((one) =>
       isReachable(one) && libc().umount2(cString(one.path), UMOUNT_NOFOLLOW) === 0
     );
-    // A container must not use what lies beneath its lost volume.
-    for (const { path, parent } of isOwn ? [] : gone) {
+    for (const [at, { path, parent }] of (isOwn ? [] : gone).entries()) {
       const above = table.find(({ id }) => id === parent);
       if (!above || ownPeers.has(above.peers) || mounts.includes(above)) continue;
-      const place = cString(path);
-      const isCovered = !above.groups.some((one) => reached.has(one)) &&
-        libc().mount(
-          cString("hb"),
-          place,
-          cString("tmpfs"),
-          BigInt(MS_RDONLY),
-          cString("mode=0"),
-        ) === 0;
-      if (isCovered) continue;
-      // A bind mount also covers a file, and lets a disk that returns appear on top.
-      if (libc().mount(place, place, null, BigInt(MS_BIND), null) !== 0) continue;
-      libc().mount(null, place, null, BigInt(MS_BIND | MS_REMOUNT | MS_RDONLY), null);
+      cover(path, above.groups.some((one) => reached.has(one)) ? null : fuse[at] ?? -1);
     }
     return gone;
-  }) ?? [];
+  });
+  for (const fd of fuse) libc().close(fd);
+  return gone ?? [];
+}
+
+/**
+ * Keeps a container from what lies beneath its lost volume. A mirror job would copy an empty
+ * directory over its backup, and only a FUSE mount without a server fails for root too.
+ *
+ * @param fuse a descriptor of /dev/fuse. Null if the disk can return here by propagation, which only
+ * a bind mount lets through.
+ */
+function cover(path: string, fuse: number | null): void {
+  const place = cString(path);
+  const mount = (type: string, options: string): boolean =>
+    libc().mount(cString("hb"), place, cString(type), BigInt(MS_RDONLY), cString(options)) === 0;
+  const mode = statOrNull(path)?.isDirectory ? "40000" : "100000";
+  const isCovered = fuse !== null &&
+    (mount("fuse", `fd=${fuse},rootmode=${mode},user_id=0,group_id=0`) || mount("tmpfs", "mode=0"));
+  if (isCovered || libc().mount(place, place, null, BigInt(MS_BIND), null) !== 0) return;
+  libc().mount(null, place, null, BigInt(MS_BIND | MS_REMOUNT | MS_RDONLY), null);
+}
