@@ -14,7 +14,9 @@ import {
 } from "../../../src/config/mod.ts";
 import { asNodeName, type ClusterConfig } from "../../../src/model/mod.ts";
 
-const BASE = Deno.readTextFileSync(new URL("../../../config/minimal.toml", import.meta.url));
+/** Heartbeat has no clones, so nginx runs on one node. */
+const BASE = Deno.readTextFileSync(new URL("../../../config/minimal.toml", import.meta.url))
+  .replaceAll(/^(stateless|on_drain) = .*\n|, drain = "60s"/gm, "");
 const COMPAT = "[compat]\nheartbeat3 = true\n";
 
 function read(text: string): ClusterConfig {

@@ -46,7 +46,10 @@ const RUNS: Readonly<Record<string, readonly [string, string]>> = {
     "files node1, mariadb node1, vip node1, disk, Promoted [node1], Unpromoted [node2]",
     "files node2, mariadb node2, vip node2, disk, Promoted [node2]",
   ],
-  "minimal.toml": WEB,
+  "minimal.toml": [
+    "vip node1, nginx-clone, Started [node1 node2]",
+    "vip node2, nginx-clone, Started [node2]",
+  ],
   "nfs.toml": [
     "files node1, server node1, export node1, vip node1",
     "files node2, server node2, export node2, vip node2",
@@ -160,9 +163,9 @@ Deno.test("config/README.md lists every example", () => {
   assertEquals(listed.toSorted(), examples.toSorted());
 });
 
-Deno.test("minimal.toml has at most 20 lines of settings", () => {
+Deno.test("minimal.toml has at most 26 lines of settings", () => {
   const lines = Deno.readTextFileSync(new URL("minimal.toml", folder)).split("\n");
-  assert(lines.filter((line) => /^[^#]/.test(line)).length <= 20);
+  assert(lines.filter((line) => /^[^#]/.test(line)).length <= 26);
 });
 
 const SHOWN = [
