@@ -43,14 +43,17 @@ function convertToken(task: ConfigConversionContext, corosync: CorosyncConf): vo
   const token = findCorosyncSetting(corosync, "totem", "token");
   const coefficient = findCorosyncSetting(corosync, "totem", "token_coefficient");
   const origin = [token, coefficient].flatMap((setting) => setting?.statement ?? []);
-  if (origin.length === 0) return;
   const extraNodes = Math.max(
     0,
     findCorosyncSections(corosync.root, "nodelist", "node").length - 2,
   );
   const deadtime = (numberOf(task, token) || DEFAULT_TOKEN) +
     extraNodes * (numberOf(task, coefficient) ?? DEFAULT_COEFFICIENT);
-  const cluster = task.draft.table("[cluster]").set("deadtime", formatMillis(deadtime), origin);
+  const cluster = task.draft.table("[cluster]").set(
+    "deadtime",
+    formatMillis(deadtime),
+    origin.length > 0 ? origin : "Corosync's default token timeout",
+  );
   const keepalive = Math.floor(deadtime / 5);
   if (keepalive < 1000) cluster.set("keepalive", formatMillis(keepalive), "a fifth of deadtime");
 }

@@ -43,6 +43,8 @@ const reported = ({ remarks }: ConfigConversionResult): string =>
 Deno.test("deadtime is converted from Corosync's effective token timeout", () => {
   for (
     const [lines, nodes, expected] of [
+      ["version: 2", TWO, [600, 3000]],
+      ["version: 2", THREE, [730, 3650]],
       ["token: 30000", TWO, [1000, 30_000]],
       ["token: 5000\ntoken: 1000", TWO, [200, 1000]],
       ["token: 5000", THREE, [1000, 5650]],
