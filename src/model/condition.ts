@@ -51,7 +51,7 @@ export const CONDITIONS = {
   node_unreachable: warning("partition", "Check the node's power, network and daemon"),
   node_never_seen: warning("partition", "Check the node's daemon, network and firewall"),
   late_heartbeat: warning("node", "Check for packet loss and for load on the peer"),
-  deadtime_exceeded: warning("node", "Reduce the peer's load or raise deadtime"),
+  deadtime_exceeded: notice("node", "Reduce the peer's load or raise deadtime"),
   one_way_connectivity: warning("node", "Check the peer's network and firewall"),
   takeover_held: warning("node", "Check the peer's daemon, network and firewall"),
   node_isolated: warning("node", "Check the node's network and firewall"),

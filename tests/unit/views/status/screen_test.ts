@@ -2,6 +2,7 @@ import { assertEquals, assertNotMatch, assertStringIncludes } from "@std/assert"
 import {
   type StatusContentCliFlags,
   type StatusDocument,
+  statusWarningsOf,
 } from "../../../../src/views/status/mod.ts";
 import {
   eth0,
@@ -403,4 +404,12 @@ Deno.test('if a resource has no monitor, the status shows "(not monitored)" only
   };
   assertStringIncludes(shown(reportOnNode(n1, "started")), "Started n1 (not monitored)");
   assertNotMatch(shown(reportOnNode(n1, "stopped")), /not monitored/);
+});
+
+Deno.test("a past pause beyond deadtime is a notice", () => {
+  const document = statusDocumentOf({
+    nodes: [localNodeView(), peerView({ worstSilence: 50_000 })],
+  });
+  const found = statusWarningsOf(document).filter(({ code }) => code === "deadtime_exceeded");
+  assertEquals(found.map(({ severity }) => severity), ["notice"]);
 });
