@@ -57,10 +57,40 @@ const hb = (
   moveTo: (node) => `hb move web ${node}`,
 });
 
+/** The README's route without `hb setup`. A transient unit takes the place of the terminal. */
+const hbRun = (executable: string): ClusterManager => {
+  const start = "systemd-run --collect --unit hb-run /opt/hb run --config /root/cluster.toml";
+  const stop = "systemctl stop hb-run || true";
+  return {
+    ...{ name: "hb-run", title: "hb run, minimal.toml", needs: [], checksHttp: true, start, stop },
+    setUp: async (hosts) => {
+      const example = Deno.readTextFileSync(
+        new URL("../../../config/minimal.toml", import.meta.url),
+      );
+      const file = example.replaceAll('"node', '"n').replace("192.168.1.100", BENCHMARK_VIRTUAL_IP);
+      const keys = new Deno.Command(executable, { args: ["keygen"] }).outputSync().stdout;
+      await Promise.all(hosts.map(async (host) => {
+        await host.copy(executable, "/opt/hb", 0o755);
+        await host.write("/root/cluster.toml", file);
+        await host.write("/root/keys", new TextDecoder().decode(keys));
+        await host.shell(`set -e; install -D -m 600 /root/keys /etc/hb/keys
+          for when in "" --permanent; do firewall-cmd $when --add-port=694/udp; done; ${start}`);
+      }));
+    },
+    restart: `${stop}; ${start}`,
+    reset: `${stop}; rm -rf /var/lib/hb/*`,
+    moveTo: (node) => `/opt/hb move web ${node}`,
+  };
+};
+
 /** A failed check only lowers the priority, so the address stays if both nodes fail it. */
 const WEIGHTED_CHECK = ["interval 2", "timeout 1", "fall 2", "weight -20"];
 
-const keepalivedConf = (priority: number, check: readonly string[]): string => `global_defs {
+const keepalivedConf = (
+  priority: number,
+  check: readonly string[],
+  advert: number,
+): string => `global_defs {
   script_user root
 }
 vrrp_script http {
@@ -71,6 +101,8 @@ vrrp_instance web {
   interface eth0
   virtual_router_id 51
   priority ${priority}
+  version ${advert < 1 ? 3 : 2}
+  advert_int ${advert}
   virtual_ipaddress {
     ${BENCHMARK_VIRTUAL_IP}/24
   }
@@ -85,6 +117,7 @@ const keepalived = (
   title: string,
   check: readonly string[],
   service: string,
+  advert = 1,
 ): ClusterManager => ({
   name,
   title,
@@ -92,7 +125,10 @@ const keepalived = (
   checksHttp: true,
   setUp: (hosts) =>
     Promise.all(hosts.map(async (host, index) => {
-      await host.write("/etc/keepalived/keepalived.conf", keepalivedConf(101 - index, check));
+      await host.write(
+        "/etc/keepalived/keepalived.conf",
+        keepalivedConf(101 - index, check, advert),
+      );
       await host.shell(`set -e
         firewall-cmd --add-protocol=vrrp
         firewall-cmd --permanent --add-protocol=vrrp
@@ -168,7 +204,8 @@ export function clusterManagers(
     hb(executable, "hb-single", "hb, single instance", `--local-data ${check}`, service),
     keepalived("keepalived", "keepalived", WEIGHTED_CHECK, service),
     keepalived("keepalived-default", "keepalived, default check", [], service),
-    ...service === "nginx" ? [PACEMAKER] : [],
+    keepalived("keepalived-tuned", "keepalived, 100 ms", WEIGHTED_CHECK, service, 0.1),
+    ...service === "nginx" ? [hbRun(executable), PACEMAKER] : [],
     ...baseline ? [hb(baseline, "baseline", "hb, baseline", `--stateless ${check}`, service)] : [],
     noManager(service),
   ];

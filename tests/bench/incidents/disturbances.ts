@@ -65,7 +65,13 @@ export const DISTURBANCES: readonly Incident[] = [
       `The active host pauses for ${seconds} s`,
       ({ active }) => inject(seconds * 1000, freeze(active), silence(active)),
     ),
-  ]).map((incident): Incident => ({ ...incident, takesTurns: true })),
+  ]).concat([1, 6].map((seconds) =>
+    disturbance(
+      `pause-${seconds}`,
+      `The active host pauses for ${seconds} s`,
+      ({ active }) => inject(seconds * 1000, freeze(active), silence(active)),
+    )
+  )).map((incident): Incident => ({ ...incident, takesTurns: true })),
   disturbance(
     "standby-loss",
     "The standby loses 70 % of what it receives, for 40 s",
