@@ -3,7 +3,8 @@
  *
  * The nodes coordinate through two transient attributes. The old node sets `drain-VIP` while it has
  * connections. The new node lists in `forward-VIP` the nodes to which it hands their segments, and
- * the addresses to which it has sent some.
+ * the addresses to which it has sent some. A stand-in (`stand_in.ts`) sets `drain-VIP` too, so that
+ * whichever node has the address next forwards to it.
  */
 import type { ResourceConfig } from "./config/resource_config.ts";
 import { isVirtualIp } from "./config/agent_ref.ts";
@@ -30,6 +31,8 @@ export interface Drain {
   readonly connections: number;
   /** True until the new node forwards. The old node still accepts connections meanwhile. */
   readonly isOpen: boolean;
+  /** The node still has the address on its interface. */
+  readonly isStandIn?: boolean;
   /** True while the drain time does not run. */
   readonly isUnlimited: boolean;
   /** The old node's own addresses on the virtual IP's network. */
@@ -37,6 +40,9 @@ export interface Drain {
 }
 
 const UNLIMITED = "unlimited";
+const STAND_IN = "stand-in";
+
+export const formatStandIn = (hops: readonly string[]): string => [0, STAND_IN, ...hops].join(" ");
 
 export const formatDrain = ({ connections, isOpen, isUnlimited, hops }: Drain): string =>
   [connections, isOpen ? "open" : "closed", ...hops, ...isUnlimited ? [UNLIMITED] : []].join(" ");
@@ -50,7 +56,8 @@ export function drainOf(
   return /^\d+$/.test(count)
     ? {
       connections: Number(count),
-      isOpen: state === "open",
+      isOpen: state !== "closed",
+      ...state === STAND_IN && { isStandIn: true },
       isUnlimited: words.includes(UNLIMITED),
       hops: words.filter((word) => word !== UNLIMITED),
     }

@@ -135,6 +135,10 @@ interface Events {
   adopted: { resource: ResourceId };
   /** A drain has ended on this node, with `connections` still open. */
   drained: { resource: ResourceId; end: DrainEnd; connections: number; took: Millis };
+  /** This node serves virtual IPs of `node`, whose last heartbeat is `silent` ago. */
+  stoodIn: { node: NodeName; resources: readonly ResourceId[]; silent: Millis };
+  /** A stand-in has ended, although no node has taken the virtual IPs over. */
+  standInAbandoned: { resources: readonly ResourceId[]; why: string };
   /** A systemd unit was restarted outside of hb. `timeout` is the resource's start timeout. */
   unitRestarted: { resource: ResourceId; timeout: Millis };
   failures: { resource: ResourceId; count: number; threshold: number };

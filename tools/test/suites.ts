@@ -108,6 +108,7 @@ export const SUITES: readonly Suite[] = [
     files: [
       "sim/long",
       "sim/operations_sample",
+      "sim/stand_in",
       "unit/engine/node",
       "unit/daemon/condition_watcher",
       "unit/daemon/scanner",

@@ -25,6 +25,7 @@ import { boldRedText, boldText, DemoScreen, dimText, greenText } from "./screen.
 import { ExitCode } from "../exit_code.ts";
 
 const ADDRESS = "10.77.0.200";
+const CLIENT = "10.77.0.100";
 const UNIT = "web";
 /** The timeout of each step. From source, the first start also compiles hb on both nodes. */
 const STEP_TIMEOUT = 60_000;
@@ -132,6 +133,8 @@ async function show(lab: DemoLab, screen: DemoScreen, began: number): Promise<vo
   await lab.configure(labClusterToml({
     nodes: lab.names,
     directory: lab.directory,
+    // A stand-in needs a neighbor that answers.
+    more: canDrain ? `[[ping]]\naddress = "${CLIENT}"\n` : "",
     groups: [{
       name: UNIT,
       address: ADDRESS,
@@ -163,7 +166,14 @@ async function show(lab: DemoLab, screen: DemoScreen, began: number): Promise<vo
   screen.result(`serving ${seconds((probe.answers[0]?.at ?? 0) - started)} after the start`);
   screen.command("hb status -1", (await n2.hb("status", "-1")).output);
 
-  screen.step("n1 loses power", "all its processes are killed and its link goes down");
+  screen.step(
+    "n1 loses power",
+    canDrain
+      ? "n2 stands in for new requests at once; an open connection to n1 waits for deadtime"
+      : "n2 takes over after deadtime; as root with nftables, it would stand in at once",
+  );
+  // n1 names its stand-in after its next failover prediction.
+  await sleepMillis(OBSERVATION_TIME);
   measured.push(
     await watch(screen, probe, "crash of the active node", async () => {
       await n1.crash();

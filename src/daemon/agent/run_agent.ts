@@ -41,7 +41,7 @@ import { killProcessTreeById, newProcessTreeId } from "../../host/process/kill.t
 import { ServiceExitWatcher } from "./service_exit_watcher.ts";
 import { SystemdUnitAdoptionPolicy } from "./start_sequence.ts";
 import { querySystemd, UnitRestarts } from "./unit_restarts.ts";
-import type { Drainer } from "../vip/drainer.ts";
+import type { StandInStandby } from "../vip/stand_in/standby.ts";
 import { queueVipAddressChanges, runVipAction } from "../vip/vip.ts";
 import { awaitWithTimeout } from "../../host/system/time_limit.ts";
 import { workPriorityOfAction, workQueue } from "../../host/system/work_queue.ts";
@@ -89,7 +89,7 @@ export class AgentRunner {
     private readonly finished: (id: number, outcome: RawAgentRunResult, took: Millis) => void,
     died: (id: ResourceId) => void = () => {},
     private readonly log: (message: AgentLogMessage) => void = () => {},
-    private readonly drainer?: Drainer,
+    private readonly drainer?: Pick<StandInStandby, "around">,
     private readonly databases?: OperationWrapper,
   ) {
     this.#leftovers = new OrphanedAgentProcessTracker(host.stateDir);

@@ -96,6 +96,7 @@ import { DutyRunner } from "../databases/pgsql/duty_runner.ts";
 import { Databases } from "../databases/databases.ts";
 import { serviceStateOf } from "../vip/drain_view.ts";
 import { Drainer } from "../vip/drainer.ts";
+import { AddressStandIns } from "../vip/stand_in/mod.ts";
 import { runOnDrain } from "../checks/readiness/on_drain.ts";
 import { missingVipRestorer } from "../vip/vip.ts";
 import { newHostNameIfRenamed } from "./node_name.ts";
@@ -122,6 +123,8 @@ export class Daemon {
   readonly #runner: AgentRunner;
   readonly #startGuards: StartGuards;
   readonly #drainer: Drainer;
+  /** Null in a Heartbeat 3 cluster. */
+  readonly #standIns: AddressStandIns | null;
   readonly #links: LinkManager;
   readonly #services: DaemonBackgroundServices;
   readonly #notifier: NotifyScriptDispatcher;
@@ -320,7 +323,10 @@ export class Daemon {
         this.#driver.post({ kind: "agentFinished", operation, outcome, wall: wallNow(), took }),
       (resource) => this.#driver.post({ kind: "processEnded", resource }),
       ({ level, text }) => this.#logger[level](text),
-      this.#drainer,
+      {
+        around: (operation, run) =>
+          (this.#standIns?.standby ?? this.#drainer).around(operation, run),
+      },
       {
         around: async (operation, run) => {
           await this.#startGuards.prepare(operation);
@@ -356,6 +362,15 @@ export class Daemon {
       earlyHeartbeatAt: earlyHeartbeat?.at ?? null,
       heartbeat,
     });
+    this.#standIns = engine instanceof Node
+      ? new AddressStandIns(self, () => this.#config, engine, this.#drainer, {
+        offer: (offers) => this.#driver.post({ kind: "standInOffers", offers }),
+        mayClaim: (id) => this.#driver.mayClaimAddress(id),
+        snapshot: () => this.#driver.snapshotOfStep(),
+        setAttribute: (name, value) => this.#services.setAttribute(name, value),
+        report: (event) => this.#report(event),
+      })
+      : null;
     this.#startGuards = new StartGuards(self, absolutePath(paths.state), {
       control: (which) =>
         engine instanceof Node ? engine.localControl(which, bootNow()) : undefined,
@@ -385,6 +400,7 @@ export class Daemon {
       progress: () => {
         this.#noteProgress();
         this.#startGuards.review();
+        this.#standIns?.review();
         if (engine instanceof Node) this.#nodeHistory.noteNews(engine.news);
       },
       ping: () => this.#services.pings.askAll(),
@@ -439,6 +455,7 @@ export class Daemon {
           ? { ...input, hasArbiter: false }
           : input;
       },
+      settled: (view) => this.#standIns?.holder.offer(view),
       report: (event) => this.#report(event),
     });
   }
@@ -492,6 +509,7 @@ export class Daemon {
       const hang = await this.hangWatchdog.previousHang();
       if (hang !== null) this.#report(hang);
     });
+    this.#standIns?.standby.start();
     this.#driver.start();
     const own = this.#driver.snapshotOfStep().nodes.find(({ name }) => name === this.#self);
     this.#drainer.start(own?.attributes.transient ?? {});
@@ -723,6 +741,7 @@ export class Daemon {
     this.#incidents.close();
     this.#duties.close();
     this.#disks.close();
+    this.#standIns?.standby.close();
     const guardsClosed = this.#startGuards.close(code !== "again");
     this.#databases.close();
     this.#events.flush();

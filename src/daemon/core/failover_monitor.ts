@@ -24,6 +24,8 @@ const PART = "the failover prediction";
 
 export interface FailoverReadinessMonitorCallbacks {
   readonly input: () => FailoverInput;
+  /** Receives the prediction about once a second, unless a new one is being computed. */
+  readonly settled: (view: FailoverReadinessView | null) => void;
   /**
    * Emits an event when the prediction of whether a failover would succeed changes. It is called
    * only on the DC, so that the cluster sends each alert once.
@@ -73,6 +75,7 @@ export class FailoverReadinessMonitor {
     if (this.#tracker.advance(input, bootNow())) {
       return PAUSE_FACTOR * millisBetween(began, bootNow());
     }
+    this.host.settled(this.#tracker.view);
     const event = this.#tracker.takeEvent(began);
     if (event !== null && input.cluster.coordinator === this.self) this.host.report(event);
     return POLL_INTERVAL;

@@ -12,18 +12,19 @@ const BROADCAST_MAC = Uint8Array.of(255, 255, 255, 255, 255, 255);
 const ZERO_MAC = new Uint8Array(6);
 
 /**
- * Builds an ARP probe for the interface with this index and MAC. Its sender address is 0, so that
- * it changes no ARP cache (RFC 5227, 2.1.1).
+ * Builds an ARP probe for the interface with this index and MAC. With the sender address 0, it
+ * changes no ARP cache (RFC 5227, 2.1.1).
  */
 export const buildArpProbe = (
   address: number,
   index: number,
   mac: FfiByteBuffer,
+  sender: number = 0,
 ): DuplicateAddressProbe => ({
   index,
   protocol: ETH_P_ARP,
   filter: [],
-  probe: buildArpFrame(REQUEST, mac, 0, ZERO_MAC, address),
+  probe: buildArpFrame(REQUEST, mac, sender, ZERO_MAC, address),
   address: ipv4Bytes(address),
   offset: 28,
   claimantIn: (frame) => arpSenderMac(frame, address),

@@ -51,15 +51,16 @@ import {
   servicesBehind,
   UNPLANNED_DRAIN,
 } from "../../model/mod.ts";
+import { formatIp } from "../../host/net/ip.ts";
 import { guard } from "../../host/system/guard.ts";
 import { bootNow } from "../../host/system/clock.ts";
 import { awaitWithTimeout } from "../../host/system/time_limit.ts";
 import { clearTimeout, setTimeout } from "../../host/system/timers.ts";
 import { type Course, courseOf, type ServiceState } from "./drain_course.ts";
 import * as host from "./drain_host.ts";
-import { type DrainRule, drainScript } from "./drain_rules.ts";
+import { type DrainRule, drainScript, type ForwardRule } from "./drain_rules.ts";
 import { type DrainPeer, Forwarder } from "./forwarder.ts";
-import { readVipParams, type VipParams } from "./params.ts";
+import { type VipParams, vipsOf } from "./params.ts";
 
 const TICK: Millis = 500;
 /** How long the old node waits for a peer to forward, and the new node for a drain to be announced. */
@@ -98,6 +99,8 @@ interface Leaving {
   readonly began: Instant;
   readonly length: Millis;
   readonly isPlanned: boolean;
+  /** It ends a stand-in, whose own event suffices unless connections are cut. */
+  readonly isQuiet: boolean;
   /** The services whose `on_drain` has begun. The value is false if it failed. */
   readonly dismissed: Map<ResourceId, boolean>;
   deadline: Instant;
@@ -112,12 +115,15 @@ export class Drainer {
   readonly #leaving = new Map<ResourceId, Leaving>();
   /** The virtual IPs that have just started on this node, or for which this node forwards. */
   readonly #arrived = new Map<ResourceId, Forwarder>();
+  /** Forwarding rules without a hop; see `stand_in/`. */
+  readonly #shields = new Map<ResourceId, { rules: readonly ForwardRule[]; isStandIn: boolean }>();
   readonly #install = host.ruleInstaller();
   #hasRules = false;
   #queue: Promise<unknown> = Promise.resolve();
   #isQueued = false;
   #timer: ReturnType<typeof setTimeout> | undefined;
   #lastProblem: string | null = null;
+  #isInstalled = false;
 
   constructor(
     private readonly self: NodeName,
@@ -133,7 +139,7 @@ export class Drainer {
       this.#adopt(resource, drainOf(id, attributes));
       const { nodes } = forwardingOf(id, attributes);
       if (nodes.length > 0 && vips.every(host.isAssigned)) {
-        this.#arrived.set(id, new Forwarder(id, vips, (why) => this.#warn(why)));
+        this.#arrive(resource);
         awaited.push(...nodes);
       } else this.daemon.setAttribute(forwardAttributeName(id), null);
       this.#hasRules = true;
@@ -174,7 +180,44 @@ export class Drainer {
   async close(): Promise<void> {
     for (const id of this.#leaving.keys()) this.#end(id, { kind: "failed", why: "hb is stopping" });
     this.#arrived.clear();
+    this.#shields.clear();
     await this.#sync();
+  }
+
+  /** Keeps this host from resetting another's connections. Resolves to true if the rules are there. */
+  async shield(id: ResourceId, vips: readonly VipParams[], isStandIn: boolean): Promise<boolean> {
+    const rules = vips.map((vip) => ({ address: formatIp(vip.address), hops: [], device: 0 }));
+    this.#shields.set(id, { rules, isStandIn });
+    await this.#sync();
+    return this.#isInstalled;
+  }
+
+  unshield(id: ResourceId): void {
+    if (this.#shields.delete(id)) void this.#sync();
+  }
+
+  isStandingIn(id: ResourceId): boolean {
+    return this.#shields.get(id)?.isStandIn ?? false;
+  }
+
+  /** Forwards to the peers that drain a virtual IP of this node, as after its start. */
+  async receive(resource: ResourceConfig): Promise<void> {
+    if (!this.#arrived.get(resource.id)?.rules.length) this.#arrive(resource);
+    await this.#sync();
+  }
+
+  /** Ends a stand-in with an unlimited drain. `remove` takes the addresses off their interfaces. */
+  async giveBack(resource: ResourceConfig, remove: () => void): Promise<void> {
+    const { id } = resource;
+    await this.#begin(resource, false, true);
+    remove();
+    this.unshield(id);
+    if (!this.#leaving.has(id)) this.daemon.setAttribute(drainAttributeName(id), null);
+  }
+
+  #arrive(resource: ResourceConfig): void {
+    const { id } = resource;
+    this.#arrived.set(id, new Forwarder(id, this.#vipsOf(resource), (why) => this.#warn(why)));
   }
 
   /**
@@ -202,10 +245,12 @@ export class Drainer {
   }
 
   /** Returns true if the addresses are parked. */
-  async #begin(resource: ResourceConfig, isPlanned: boolean): Promise<boolean> {
+  async #begin(resource: ResourceConfig, isPlanned: boolean, isQuiet = false): Promise<boolean> {
     const { id } = resource;
     if (this.#leaving.has(id) || !this.#vipsOf(resource).every(host.isAssigned)) return false;
-    const { drain, obstacle } = this.#newDrain(resource, isPlanned);
+    const { drain, obstacle } = this.#newDrain(resource, isPlanned, isQuiet);
+    // The holder has forwarded to a stand-in before there were counters, so a zero proves no loss.
+    for (const { hop } of isQuiet ? drain.rules : []) drain.reached.add(hop);
     this.#leaving.set(id, drain);
     this.#count(id, drain);
     const why = obstacle ?? (await this.#awaitRules() ? null : "this node has lost quorum");
@@ -216,6 +261,7 @@ export class Drainer {
   #newDrain(
     resource: ResourceConfig,
     isPlanned: boolean,
+    isQuiet = false,
   ): { drain: Leaving; obstacle: string | undefined } {
     const { id, params } = resource;
     const [vips, began] = [this.#vipsOf(resource), bootNow()];
@@ -232,6 +278,7 @@ export class Drainer {
       began,
       length,
       isPlanned,
+      isQuiet,
       dismissed: new Map(),
       deadline: instantAfter(began, length),
       isUnlimited: !isPlanned,
@@ -258,7 +305,7 @@ export class Drainer {
     if (returned === undefined && !mayDrain(resource)) return await run();
     // The addresses stay parked until the start has assigned them, so the connections survive.
     this.#leaving.delete(id);
-    this.#arrived.set(id, new Forwarder(id, this.#vipsOf(resource), (why) => this.#warn(why)));
+    this.#arrive(resource);
     if (this.daemon.peers().some(({ attributes }) => drainOf(id, attributes)?.isOpen)) {
       await this.#awaitRules();
       const problem = host.resetOutgoing(this.#vipsOf(resource));
@@ -273,7 +320,8 @@ export class Drainer {
 
   /** Brings the kernel and the attributes up to date. Calls that wait for their turn share one. */
   #sync(): Promise<unknown> {
-    const isIdle = (): boolean => this.#leaving.size + this.#arrived.size === 0 && !this.#hasRules;
+    const isIdle = (): boolean =>
+      this.#leaving.size + this.#arrived.size + this.#shields.size === 0 && !this.#hasRules;
     if (isIdle() || this.#isQueued) return this.#queue;
     this.#isQueued = true;
     return this.#queue = this.#queue.then(async () => {
@@ -288,11 +336,12 @@ export class Drainer {
   #schedule(due: Instant): void {
     const open = [...this.#leaving].filter(([, { isOpen }]) => isOpen);
     const left = millisBetween(bootNow(), due);
-    if (left <= 0 || open.some(([id]) => this.#isForwarded(id))) return void this.#sync();
+    if (left <= 0 || open.some(([id]) => this.isForwarded(id))) return void this.#sync();
     this.#timer = setTimeout(() => this.#schedule(due), open.length > 0 ? POLL : left);
   }
 
-  #isForwarded(id: ResourceId): boolean {
+  /** True if a peer has the virtual IP, and forwards to this node. */
+  isForwarded(id: ResourceId): boolean {
     return this.#forwardingsOf(id).length > 0;
   }
 
@@ -305,7 +354,7 @@ export class Drainer {
     const peers = this.daemon.peers();
     const leaving = [...this.#leaving];
     for (const [id, drain] of leaving) {
-      if (this.#isForwarded(id)) [drain.isOpen, drain.forwardedAt] = [false, bootNow()];
+      if (this.isForwarded(id)) [drain.isOpen, drain.forwardedAt] = [false, bootNow()];
     }
     const forwards = [...this.#arrived].map(([id, one]) => ({ id, ...one.update(peers) }));
     for (const [id, { began, rules }] of this.#arrived) {
@@ -313,10 +362,15 @@ export class Drainer {
     }
     const script = drainScript(
       leaving.flatMap(([, { rules, isOpen }]) => rules.map((rule) => ({ ...rule, isOpen }))),
-      [...this.#arrived.values()].flatMap(({ rules }) => rules),
+      [
+        ...this.#arrived.values().flatMap(({ rules }) => rules),
+        ...this.#shields.entries().flatMap(([id, { rules }]) =>
+          this.#leaving.has(id) || this.#arrived.get(id)?.rules.length ? [] : rules
+        ),
+      ],
     );
     const problem = script === NO_RULES && !this.#hasRules ? null : await this.#install(script);
-    this.#hasRules = script !== NO_RULES;
+    [this.#hasRules, this.#isInstalled] = [script !== NO_RULES, problem === null];
     for (const { id, ...forwarding } of forwards) {
       const isActive = problem === null && forwarding.nodes.length > 0 && this.#arrived.has(id);
       const value = isActive ? formatForwarding(forwarding) : null;
@@ -405,10 +459,14 @@ export class Drainer {
     if (drain !== undefined) this.#release(id, drain, end);
   }
 
-  #release(resource: ResourceId, { vips, connections, began }: Leaving, end: DrainEnd): void {
+  #release(resource: ResourceId, drain: Leaving, end: DrainEnd): void {
+    const { vips, connections, began, isQuiet } = drain;
     this.#unpark(resource, vips);
     const took = Math.round(millisBetween(began, bootNow()));
-    this.daemon.report({ kind: "drained", resource, end, connections, took });
+    const hasCut = end.kind === "expired" || end.kind === "failed";
+    if (hasCut || !isQuiet) {
+      this.daemon.report({ kind: "drained", resource, end, connections, took });
+    }
     this.daemon.setAttribute(drainAttributeName(resource), null);
   }
 
@@ -420,8 +478,7 @@ export class Drainer {
   }
 
   #vipsOf({ params }: ResourceConfig): readonly VipParams[] {
-    const vips = readVipParams(params, this.self);
-    return vips.ok ? vips.value : [];
+    return vipsOf(params, this.self);
   }
 
   #warn(problem: string): void {

@@ -14,6 +14,7 @@ export const ETH_P_IPV6 = 0x86dd;
 const ICMPV6 = 58;
 const SOLICITATION = 135;
 const ADVERTISEMENT = 136;
+const SOURCE_LINK_LAYER_ADDRESS = 1;
 const TARGET_LINK_LAYER_ADDRESS = 2;
 /** The Override flag, which replaces the MAC in the neighbours' caches (RFC 4861, 4.4). */
 const OVERRIDE = 0x20;
@@ -32,13 +33,14 @@ const UNSPECIFIED = new Uint8Array(16);
 const ALL_NODES = Uint8Array.of(0xff, 2, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1);
 
 /**
- * Builds a duplicate address probe for the interface with this index and MAC. It has no source
- * address, so that it changes no neighbour cache (RFC 4862, 5.4.2).
+ * Builds a duplicate address probe for the interface with this index and MAC. Without a source
+ * address, it changes no neighbour cache (RFC 4862, 5.4.2).
  */
 export const buildIpv6DuplicateAddressProbe = (
   address: FfiByteBuffer,
   index: number,
   mac: FfiByteBuffer,
+  source?: FfiByteBuffer,
 ): DuplicateAddressProbe => ({
   index,
   protocol: ETH_P_IPV6,
@@ -52,7 +54,17 @@ export const buildIpv6DuplicateAddressProbe = (
     BPF_ACCEPT_PACKET,
     BPF_DROP_PACKET,
   ],
-  probe: frame(mac, UNSPECIFIED, solicitedNode(address), message(SOLICITATION, 0, address)),
+  probe: frame(
+    mac,
+    source ?? UNSPECIFIED,
+    solicitedNode(address),
+    message(
+      SOLICITATION,
+      0,
+      address,
+      source && Uint8Array.of(SOURCE_LINK_LAYER_ADDRESS, 1, ...mac),
+    ),
+  ),
   address,
   offset: ICMP + 8,
   claimantIn: (received) => macFromNeighbourAdvertisement(received, address),

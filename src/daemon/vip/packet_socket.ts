@@ -97,6 +97,30 @@ export async function probeForDuplicateAddress(
   }
 }
 
+export interface ClaimWatch {
+  /** True if another host has claimed the address since the last call. */
+  take(): boolean;
+  close(): void;
+}
+
+/** Listens for the probe's replies without sending it. Returns null if that is impossible. */
+export function watchClaims(probe: DuplicateAddressProbe): ClaimWatch | null {
+  const receiver = Receiver.for(probe);
+  if (!receiver.ok) return null;
+  let isClaimed = false;
+  return {
+    close: receiver.value.subscribe(probe.address, (frame) => {
+      isClaimed ||= probe.claimantIn(frame) !== null;
+    }),
+    take: () => {
+      receiver.value.deliver();
+      const wasClaimed = isClaimed;
+      isClaimed = false;
+      return wasClaimed;
+    },
+  };
+}
+
 type Listener = (frame: FfiByteBuffer) => void;
 
 /**

@@ -128,6 +128,18 @@ export function updateVipsAfterInterfaceChange(interfaces: NetworkInterfaces): v
   missingVipRestorer.review(interfaces);
 }
 
+/** Announces an address that this host already has. */
+export function announceVip(resource: ResourceId, vip: VipParams): void {
+  const interfaces = readNetworkInterfaces();
+  const place = interfaces.ok ? findVipInterface(vip, interfaces.value) : undefined;
+  if (!interfaces.ok || place === undefined) return;
+  const address = createVipOnInterface(vip, place, interfaces.value);
+  arpSender.announce(
+    address,
+    refreshOf({ resource, vip, address, signal: new AbortController().signal }),
+  );
+}
+
 const batch = new VipAddressChangeBatch(missingVipRestorer, hostAddressTracker);
 
 /**
@@ -424,7 +436,14 @@ function probeInBackground(
         await isProxyRouter(other.value, { address, signal });
       // A cancelled probe sends nothing, so its silence proves nothing.
       if (signal.aborted) return;
-      if (!isRouter) return arpSender.noteAnswer(address, other.value);
+      if (!isRouter) {
+        // The test for a router has outlasted a stand-in that is giving the address back.
+        const again = other.value === null
+          ? other
+          : await address.probeDuplicate(PROBE_TIMING, signal, (mac) => mac === other.value);
+        if (again.ok && !signal.aborted) arpSender.noteAnswer(address, again.value);
+        return;
+      }
       routers.add(other.value);
     }
   });

@@ -15,6 +15,7 @@ import type {
   ResourceId,
   SbdDaemonReport,
   StandbyHealthCheckReport,
+  StandInOffer,
   StrayResource,
   UnitName,
   WallTime,
@@ -81,6 +82,7 @@ export type EngineInput =
    * nodes.
    */
   | { readonly kind: "externalChecks"; readonly report: StandbyHealthCheckReport }
+  | { readonly kind: "standInOffers"; readonly offers: StandInOffer[] }
   | { readonly kind: "databases"; readonly facts: DatabaseReports | undefined }
   /**
    * The result of a scan for strays. It lists this host's virtual IPs and its active or enabled

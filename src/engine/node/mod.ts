@@ -77,6 +77,7 @@ export {
   type SavedConfigState,
 } from "../reconfiguration/mod.ts";
 export { LocalLinkStateTracker } from "./messaging/own_links.ts";
+export type { SilentOffer } from "./safeguards/stand_in_watch.ts";
 export type { LocalControl } from "./resources/local_control.ts";
 export type { PgsqlDuty } from "./snapshot/duty.ts";
 export { isLockedOut, LOCK_FILE } from "./replicas/locked_out.ts";

@@ -52,6 +52,7 @@ import { settleHolds } from "./resources/failure_holds.ts";
 import { remainingDisksOf } from "../scheduler/mod.ts";
 import { deriveNodeStates } from "./node_states.ts";
 import type { ClusterStatusSnapshot } from "./snapshot/snapshot.ts";
+import type { StandInFacts } from "./safeguards/stand_in_watch.ts";
 import { StorageAccess } from "./safeguards/storage_access.ts";
 import { ShutdownDelay } from "./shutdown_delay.ts";
 import { takeSnapshot } from "./take_snapshot.ts";
@@ -187,6 +188,15 @@ export class Node {
     return mayClaimAddress(this.#parts, id, this.#expected, now);
   }
 
+  standInFacts(now: Instant): StandInFacts {
+    return this.#parts.standIns.facts(this.#activeConfig.config, now);
+  }
+
+  /** The virtual IPs for which a peer stands in. */
+  addressesWithStandIn(): readonly ResourceId[] {
+    return this.#parts.standIns.taken(this.#activeConfig.config);
+  }
+
   localControl(which: (id: ResourceId) => boolean, now: Instant): readonly LocalControl[] {
     const { self, executor } = this.#parts;
     const nodes = () => deriveNodeStates(this.#parts, this.#view(now), now);
@@ -283,6 +293,8 @@ export class Node {
         return this.#parts.addressHold.noteReply(input.address);
       case "externalChecks":
         return this.#warn("the external checks", () => this.#parts.external.update(input.report));
+      case "standInOffers":
+        return void (this.#parts.standIns.offers = input.offers[0] && input.offers);
       case "databases":
         return this.#parts.replicas.noteFacts(input.facts);
       case "hostScanned":
@@ -775,6 +787,7 @@ export class Node {
         readiness: this.#parts.readiness.of(self),
         observations: this.#parts.observations.report,
         externalChecks: this.#parts.external.report,
+        standIns: this.#parts.standIns.offers,
         isJudging: this.#commands.isJudging || undefined,
         databases: this.#parts.replicas.factsOn(self),
         ...this.#parts.replicas.reportFor(config),

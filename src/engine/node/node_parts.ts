@@ -14,6 +14,7 @@ import { WallClock } from "../../model/mod.ts";
 import { ConfigActivationStateMachine, ConfigTransactions } from "../reconfiguration/mod.ts";
 import { MessageCodec } from "../wire/mod.ts";
 import { AddressHold } from "./safeguards/address_hold.ts";
+import { StandInWatch } from "./safeguards/stand_in_watch.ts";
 import { TransientAttributes } from "./settings/attributes.ts";
 import { StandbyHealthCheckResultStore } from "./resources/external_results.ts";
 import { DatagramInbox } from "./messaging/inbox.ts";
@@ -126,6 +127,7 @@ export function createNodeParts(init: NodeEngineOptions) {
     rejoining: new RejoiningNodeTracker(watched),
     replicas: new Replicas({ ...watched, entries, executor, wall }, config, init, now),
     reports,
+    standIns: new StandInWatch(self, membership, reports),
     safeguards: new Safeguards(
       config,
       { ...watched, entries },

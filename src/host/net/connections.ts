@@ -90,6 +90,12 @@ export function countTcpClients(
   return ok(all.length >= limit ? limit : all.filter((body) => !isFromHost(body)).length);
 }
 
+/** True unless it is known that this host has no open connection to these addresses. */
+export function mayBeClientOf(addresses: readonly IpAddress[]): boolean {
+  const found = list(filterFor(addresses.map(withAddress), "remote"), 1 << ESTABLISHED, 1);
+  return !found.ok || found.value.length > 0;
+}
+
 /** The server's end of a connection. */
 export interface TcpSocket {
   readonly id: number;

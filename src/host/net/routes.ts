@@ -1,6 +1,6 @@
 /** Reads and changes routes (rtnetlink(7)). */
 import type { InterfaceSubnet, VipRoute } from "../../config/mod.ts";
-import { ipv4FromBytes, ok, parseIp, type Result } from "../../base/mod.ts";
+import { type IpAddress, ipv4FromBytes, ok, parseIp, type Result } from "../../base/mod.ts";
 import { AF_INET, AF_INET6, cInt, type FfiByteBuffer, type SystemError } from "../system/libc.ts";
 import { readNetworkInterfaces } from "./interfaces.ts";
 import { ipAddressBytes, ipv4Bytes } from "./ip.ts";
@@ -165,13 +165,26 @@ const NO_ROUTE: readonly string[] = ["ENETUNREACH", "EHOSTUNREACH", "EACCES", "E
 
 /** The index of the interface that leads to remote hosts, or null. The lookup sends no packet. */
 export function defaultRouteInterface(version: 4 | 6): Result<number | null, SystemError> {
+  const route = lookUpRemote(version);
+  return route.ok ? ok(interfaceOf(route.value)) : route;
+}
+
+/** The router that leads to remote hosts, if it is on the interface with this index. */
+export function defaultGateway(version: 4 | 6, index: number): IpAddress | undefined {
+  const route = lookUpRemote(version);
+  const bytes = route.ok && interfaceOf(route.value) === index && route.value.get(RTA_GATEWAY);
+  return !bytes ? undefined : version === 4 ? ipv4FromBytes(bytes) : Uint8Array.from(bytes);
+}
+
+/** The route's attributes, which are empty if there is none. */
+function lookUpRemote(version: 4 | 6): Result<ReadonlyMap<number, FfiByteBuffer>, SystemError> {
   const address = REMOTE[version];
   const asked = new Uint8Array(RTMSG);
   asked.set([version === 4 ? AF_INET : AF_INET6, 8 * address.length]);
   const route = requestNetlinkObject(RTM_GETROUTE, buildNetlinkBody(asked, [[RTA_DST, address]]));
-  if (!route.ok) return NO_ROUTE.includes(route.problem.name) ? ok(null) : route;
+  if (!route.ok) return NO_ROUTE.includes(route.problem.name) ? ok(new Map()) : route;
   const body = route.value[0]?.body;
-  return ok(body === undefined ? null : interfaceOf(readNetlinkAttributes(body, RTMSG)));
+  return ok(body === undefined ? new Map() : readNetlinkAttributes(body, RTMSG));
 }
 
 function interfaceOf(attributes: ReadonlyMap<number, FfiByteBuffer>): number | null {

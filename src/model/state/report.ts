@@ -23,6 +23,7 @@ import { OBSERVATIONS_SCHEMA } from "./observations.ts";
 import { STANDBY_READINESS_REPORT_SCHEMA } from "./readiness.ts";
 import { FAILED_RESOURCE_RETRY_STATUS_SCHEMA } from "./retry.ts";
 import { SBD_REPORT_SCHEMA } from "../sbd.ts";
+import { STAND_IN_OFFER_SCHEMA } from "../stand_in.ts";
 import { STRAY_RESOURCE_SCHEMA, STRAY_SERVICE_SCHEMA } from "./stray.ts";
 import { WATCHDOG_DEVICE_STATUS_SCHEMA } from "../config/watchdog.ts";
 
@@ -357,6 +358,8 @@ export const NODE_REPORT_SCHEMA = v.object({
   observations: v.optional(OBSERVATIONS_SCHEMA),
   /** The results of the node's external health checks. Absent if none fails. */
   externalChecks: v.optional(STANDBY_HEALTH_CHECK_REPORT_SCHEMA),
+  /** Absent if no node may stand in for this one. */
+  standIns: v.optional(v.array(STAND_IN_OFFER_SCHEMA)),
   /** The node has yet to store or refuse an `hb standby --keep-services`. */
   isJudging: v.optional(v.boolean()),
   /** The node may have forgotten replica records; see `known_records.ts`. */

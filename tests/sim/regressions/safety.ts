@@ -250,4 +250,11 @@ export const RULE_BUGS: readonly RuleBug[] = [
     ],
     ["scheduler/disks", "its stop has left it busy"],
   ),
+  {
+    rule: "Stand-ins",
+    bug: "a holder names another stand-in at once",
+    file: "src/daemon/vip/stand_in/rules.ts",
+    guards: [["< 2 * config.deadtime", "< 0"]],
+    test: ["tests/sim/stand_in_test.ts", "missed the change of the offer"],
+  },
 ];

@@ -147,7 +147,7 @@ Deno.test("a bug in the failover prediction withdraws the prediction until it su
   using caught = recordCaughtBugs();
   const rig = Rig.settled({ nodes: 2, ...WEB });
   const healthy = () => rig.daemons.get(n1)!.node.failoverInput(rig.now);
-  const host = { input: healthy, report: () => {} };
+  const host = { input: healthy, report: () => {}, settled: () => {} };
   const monitor = new FailoverReadinessMonitor(n1, host);
   monitor.refresh();
   const { view } = monitor;

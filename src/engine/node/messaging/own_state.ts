@@ -40,6 +40,7 @@ export const URGENT_FIELDS = [
   "delays",
   "written",
   "externalChecks",
+  "standIns",
   "databases",
   "lacksRecords",
   "trustWindow",

@@ -84,7 +84,7 @@ export function buildUnitViews(sources: UnitViewSources): readonly UnitView[] {
 const drainsOn = (id: ResourceId, { nodes }: UnitViewSources): ResourceView["draining"] =>
   nodes.flatMap(({ name: node, attributes }) => {
     const drain = drainOf(id, attributes.transient);
-    return drain === null ? [] : { node, connections: drain.connections };
+    return drain === null || drain.isStandIn ? [] : { node, connections: drain.connections };
   });
 
 /**

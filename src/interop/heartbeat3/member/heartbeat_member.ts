@@ -268,6 +268,7 @@ export class Heartbeat3MemberEngine {
       case "pingAnswered":
       case "virtualIpAnswered":
       case "externalChecks":
+      case "standInOffers":
       case "databases":
       case "liveState":
       case "hostScanned":

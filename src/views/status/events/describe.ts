@@ -283,6 +283,15 @@ const SENTENCES: Sentences = {
   unitRestarted: ({ resource }) =>
     info(`Unit restarted outside of hb: ${resource}, for example by systemctl restart`),
   drained: (event) => (event.end.kind === "failed" ? warning : info)(describeDrainEnd(event)),
+  stoodIn: ({ node, resources, silent }) =>
+    info(
+      `Standing in: this node serves ${formatAbbreviatedList(resources)}, because the host ` +
+        `${node} has been silent for ${formatElapsedTime(silent)}`,
+    ),
+  standInAbandoned: ({ resources, why }) =>
+    warning(
+      `Stand-in ended: this node gave up ${formatAbbreviatedList(resources)}, because ${why}`,
+    ),
   adopted: ({ resource }) => info(`Resource adopted: ${resource} is already running on this node`),
   failures: ({ resource, count, threshold }) =>
     warning(

@@ -52,6 +52,8 @@ export interface ServiceOutage {
    */
   readonly began: Event;
   readonly after: string;
+  /** The downtime of the clients, if a stand-in has served them since. */
+  readonly untilStandIn?: Millis;
 }
 
 /**
@@ -243,6 +245,10 @@ function actionsOf(events: readonly DescribedIncidentEvent[]): readonly string[]
           add(`Scheduled the ${event.action} of`, event.node, event.resource);
         }
         break;
+      case "stoodIn":
+        for (const resource of event.resources) add("Stood in for", node, resource);
+        break;
+      case "standInAbandoned":
       case "daemonHung":
       case "drained":
       case "fenced":
@@ -277,7 +283,8 @@ function downtimeOf(
     at >= wall - outage.length && serves.resources.includes(event.resource)
   );
   if (!hasStarted) return null;
-  const { length, after, began } = sinceLinkFailure(outage, wall, events) ?? outage;
+  const { after, began, ...times } = sinceLinkFailure(outage, wall, events) ?? outage;
+  const length = times.untilStandIn ?? times.length;
   // The measured downtime may be inexact. If a node was declared dead, the real downtime may be
   // shorter, because that node may have kept serving. After any other failure, the real downtime is
   // longer, because the failure began before hb detected it.

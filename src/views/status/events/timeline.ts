@@ -466,6 +466,13 @@ function narrate(
         return addStep(
           `${recorder} began stopping ${joinWithAnd(event.resources)}, because ${event.why}`,
         );
+      case "stoodIn":
+        return addStep(
+          `${recorder} stood in for ${event.node} and served ${
+            formatAbbreviatedList(event.resources)
+          }, ` +
+            `${formatElapsedTime(event.silent)} after its last heartbeat`,
+        );
       case "fencing":
         return addStep(`${describeEvent(event).text} (DC: ${recorder})`);
       case "serves": {
@@ -476,9 +483,16 @@ function narrate(
         if (outage === null) return addStep(runs);
         const { length, after, began } = outage;
         const drained = isDrained(event, incident);
-        gaps.push({ unit, node, length: drained ? 0 : length, after, cause: began.kind });
+        gaps.push({
+          unit,
+          node,
+          length: drained ? 0 : outage.untilStandIn ?? length,
+          after,
+          cause: began.kind,
+        });
         if (drained) return addStep(runs);
         outages.set(event, outage);
+        if (outage.untilStandIn !== undefined) return addStep(runs);
         return addStep(`${runs} again, ${formatElapsedTime(length)} after ${after}`);
       }
       default:
@@ -578,9 +592,19 @@ function outageBefore(
   const isDcNew = since.some(({ event }) => event.kind === "coordinator");
   const first = firstInterruption(since, ids, previousNode) ??
     (isDcNew ? firstInterruption(since, ids, undefined) : undefined);
-  return first === undefined
-    ? null
-    : { length: wall - first.at, after: first.text, began: first.event };
+  if (first === undefined) return null;
+  const outage = { length: wall - first.at, after: first.text, began: first.event };
+  // Each of the unit's addresses must have had a stand-in to the end.
+  const standIns = resources.map((id) =>
+    since.findLast(({ event }) =>
+      (event.kind === "stoodIn" || event.kind === "standInAbandoned") &&
+      event.resources.includes(id)
+    )
+  );
+  const isBridged = first.event.kind === "peerDead" &&
+    standIns.every((one) => one?.event.kind === "stoodIn" && one.wall > first.at);
+  const untilStandIn = Math.max(...standIns.map((one) => one?.wall ?? wall)) - first.at;
+  return isBridged ? { ...outage, untilStandIn } : outage;
 }
 
 const firstInterruption = (

@@ -401,6 +401,16 @@ const TABLE: EventDescriptionCases = {
     "info",
     "Unit restarted outside of hb: vip, for example by systemctl restart",
   ]],
+  stoodIn: [[
+    { node: n2, resources: [vip], silent: 420 },
+    "info",
+    "Standing in: this node serves vip, because the host n2 has been silent for 420ms",
+  ]],
+  standInAbandoned: [[
+    { resources: [vip], why: "it is disabled" },
+    "warning",
+    "Stand-in ended: this node gave up vip, because it is disabled",
+  ]],
   adopted: [[{ resource: vip }, "info", "Resource adopted: vip is already running on this node"]],
   failures: [
     [

@@ -286,3 +286,18 @@ Deno.test("the cause of a move is the failure on the node that the service left"
   );
   assertMatch(incident?.cause ?? "", /^app failed on n2/);
 });
+
+Deno.test("the downtime of a crash ends when a stand-in serves, unless it gives up", async () => {
+  const stoodIn = { kind: "stoodIn", node: "n2", resources: ["vip"], silent: 400 };
+  const abandoned = { kind: "standInAbandoned", resources: ["vip"], why: "it is disabled" };
+  const downtimeWith = async (...events: Recorded[]) =>
+    (await incidentOf([
+      ...events,
+      [5000, { ...DEAD, silent: 3000 }],
+      [5100, operation("start")],
+      [5100, { ...SERVES, resources: ["vip"] }],
+    ]))?.downtime.join();
+  assertMatch(await downtimeWith([2400, stoodIn]) ?? "", /down for up to 400ms after the last/);
+  assertEquals(await downtimeWith([2400, stoodIn], [3000, abandoned]), await downtimeWith());
+  assertMatch(await downtimeWith() ?? "", /down for up to 3\.1s/);
+});

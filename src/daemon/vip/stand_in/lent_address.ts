@@ -1,0 +1,46 @@
+/** An address that this host has as a stand-in. The kernel removes it unless the daemon renews it. */
+import { addAddressToInterface, removeAddressFromInterface } from "../../../host/net/interfaces.ts";
+import { matchingInterfaceAddresses } from "../../../host/net/matching_addresses.ts";
+import { createVipOnInterface } from "../address.ts";
+import { buildArpProbe } from "../arp.ts";
+import { interfaceOf } from "../drain_host.ts";
+import { buildIpv6DuplicateAddressProbe } from "../neighbour_discovery.ts";
+import { type ClaimWatch, watchClaims } from "../packet_socket.ts";
+import { buildVipInterfaceAddress, type VipParams } from "../params.ts";
+
+const LIFETIME_SECONDS = 3;
+
+/** Adds or renews the address. Returns the problem, if any. */
+export function lend(vip: VipParams, isForGood: boolean = false): string | null {
+  const place = interfaceOf(vip);
+  if (!place?.up) return "its interface is down";
+  // An address without a preferred lifetime is no source address for the host's own traffic.
+  const lifetimes = isForGood ? {} : { validLifetime: LIFETIME_SECONDS, preferredLifetime: 0 };
+  const address = { ...buildVipInterfaceAddress(vip, place), ...lifetimes };
+  const added = addAddressToInterface(place.index, address, { replaces: true });
+  return added.ok ? null : added.problem.text;
+}
+
+/** Removes the address, unless it is there for good. */
+export function withdraw(vip: VipParams): void {
+  const place = interfaceOf(vip);
+  for (const entry of place ? matchingInterfaceAddresses(place, vip.address) : []) {
+    if (place && entry.expires) removeAddressFromInterface(place, entry);
+  }
+}
+
+export function advertise(vip: VipParams): void {
+  const place = interfaceOf(vip);
+  if (place) createVipOnInterface(vip, place, new Map()).advertise(true);
+}
+
+/** Notices the frames with which another host draws the address's traffic to itself. */
+export function watchRival(vip: VipParams): ClaimWatch | null {
+  const { index = 0, mac = null } = interfaceOf(vip) ?? {};
+  if (mac === null) return null;
+  return watchClaims(
+    vip.version === 4
+      ? buildArpProbe(vip.address, index, mac)
+      : buildIpv6DuplicateAddressProbe(vip.address, index, mac),
+  );
+}
