@@ -23,7 +23,7 @@ import { OBSERVATIONS_SCHEMA } from "./observations.ts";
 import { STANDBY_READINESS_REPORT_SCHEMA } from "./readiness.ts";
 import { FAILED_RESOURCE_RETRY_STATUS_SCHEMA } from "./retry.ts";
 import { SBD_REPORT_SCHEMA } from "../sbd.ts";
-import { STAND_IN_OFFER_SCHEMA } from "../stand_in.ts";
+import { STAND_IN_OFFER_SCHEMA } from "./stand_in_offer.ts";
 import { STRAY_RESOURCE_SCHEMA, STRAY_SERVICE_SCHEMA } from "./stray.ts";
 import { WATCHDOG_DEVICE_STATUS_SCHEMA } from "../config/watchdog.ts";
 
