@@ -7,12 +7,7 @@ import { asPingNodeName, type NodeName, type ResourceConfig } from "../../model/
 import { VIRTUAL_IP_PING_INTERVAL } from "../../engine/node/mod.ts";
 import { type NetworkInterfaces, readNetworkInterfaces } from "../../host/net/interfaces.ts";
 import { matchingInterfaceAddresses } from "../../host/net/matching_addresses.ts";
-import {
-  findVipInterface,
-  formatVipAddress,
-  readVipParams,
-  type VipParams,
-} from "../vip/params.ts";
+import { findVipInterface, formatVipAddress, type VipParams, vipsOf } from "../vip/params.ts";
 import { PingNodeMonitor } from "./pings.ts";
 
 /**
@@ -42,12 +37,9 @@ export class VirtualIpPinger {
       return;
     }
     const places = [...interfaces.value.values()];
-    const vips = resources.flatMap(({ params }) => {
-      const read = readVipParams(params, this.self);
-      return read.ok ? read.value : [];
-    }).filter(({ address }) =>
-      places.every((place) => matchingInterfaceAddresses(place, address).length === 0)
-    );
+    const vips = resources.flatMap(({ params }) => vipsOf(params, this.self)).filter((
+      { address },
+    ) => places.every((place) => matchingInterfaceAddresses(place, address).length === 0));
     for (const vip of vips.slice(0, MAX_ADDRESSES)) {
       const address = targetOf(vip, interfaces.value);
       this.#pings.ask({

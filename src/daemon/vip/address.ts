@@ -24,6 +24,7 @@ import {
   ETH_P_IPV6,
 } from "./neighbour_discovery.ts";
 import {
+  type DuplicateAddressProbe,
   type DuplicateAddressProbeTiming,
   formatMac,
   probeForDuplicateAddress,
@@ -96,9 +97,7 @@ export function createVipOnInterface(
     (target: IpAddress): VipOnInterface["probeDuplicate"] =>
     async (timing, signal, counts = () => true) => {
       if (mac === null) return ok(null);
-      const question = typeof target === "number"
-        ? buildArpProbe(target, index, mac)
-        : buildIpv6DuplicateAddressProbe(target, index, mac);
+      const question = buildProbe(target, index, mac);
       const own = [...interfaces.values()].flatMap(({ mac }) => mac === null ? [] : formatMac(mac));
       const isOther = (sender: string): boolean => !own.includes(sender) && counts(sender);
       return await probeForDuplicateAddress(question, isOther, timing, signal);
@@ -121,6 +120,17 @@ export function createVipOnInterface(
       isPresent ? announce(address, place) : announceIfHeld(address, place.name),
   };
 }
+
+/** Builds an ARP request or a neighbour solicitation. `sender` has the family of `target`. */
+export const buildProbe = (
+  target: IpAddress,
+  index: number,
+  mac: FfiByteBuffer,
+  sender?: IpAddress,
+): DuplicateAddressProbe =>
+  typeof target === "number"
+    ? buildArpProbe(target, index, mac, sender as typeof target | undefined)
+    : buildIpv6DuplicateAddressProbe(target, index, mac, sender as typeof target | undefined);
 
 /** Another address that differs only in the last byte, which is neither 0 nor 255. */
 function randomNeighbourOf(address: IpAddress): IpAddress {

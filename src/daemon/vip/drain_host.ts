@@ -104,6 +104,15 @@ export function drainRuleFor(
     : ok({ address, hop, device: place.index });
 }
 
+/** The host's own addresses on the networks of the virtual IPs, or null if one cannot drain. */
+export function ownHopsFor(
+  vips: readonly VipParams[],
+  virtualIps: ReadonlySet<string>,
+): string[] | null {
+  const rules = vips.map((vip) => drainRuleFor(vip, virtualIps));
+  return rules.every((rule) => rule.ok) ? [...new Set(rules.map(({ value }) => value.hop))] : null;
+}
+
 /** Returns the first of a peer's addresses that is on the virtual IP's link, in canonical form. */
 export function neighbourAmong(hops: readonly string[], vip: VipParams): string | undefined {
   const place = interfaceOf(vip);

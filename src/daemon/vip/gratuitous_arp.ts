@@ -20,7 +20,7 @@ import { clearTimeout, setTimeout } from "../../host/system/timers.ts";
  * The times at which gratuitous ARP packets are sent, counted from the first packet. They extend
  * beyond 1 s, the time for which a Linux neighbour ignores ARP updates (locktime).
  */
-const REPEATS: readonly Millis[] = [0, 100, 300, 600, 1100, 2000];
+export const REPEATS: readonly Millis[] = [0, 100, 300, 600, 1100, 2000];
 
 const repeatsWith = (delay: Millis): readonly Millis[] =>
   delay === Infinity

@@ -210,10 +210,7 @@ export const sameFamily = (
   typeof address === "number" ? place.addresses : place.ipv6Addresses;
 
 /** A resource's addresses on a node. Empty if its parameters are invalid. */
-export function vipsOf(
-  params: Parameters<typeof readVipParams>[0],
-  node: Parameters<typeof readVipParams>[1],
-): readonly VipParams[] {
+export function vipsOf(params: Params, node: string): readonly VipParams[] {
   const vips = readVipParams(params, node);
   return vips.ok ? vips.value : [];
 }

@@ -48,6 +48,7 @@ import {
   formatVipAddress,
   readVipParams,
   type VipParams,
+  vipsOf,
 } from "./params.ts";
 import { addVipRoutes, removeVipRoutes } from "./vip_routes.ts";
 
@@ -188,8 +189,7 @@ export async function runVipAction(
   // address makes the kernel promote or drop its secondary addresses.
   if (action === "stop") return await runAll(action, vips.value.toReversed());
   if (action !== "reload") return await runAll(action, vips.value);
-  const had = readVipParams(before?.params ?? params, node);
-  const old = had.ok ? had.value : [];
+  const old = vipsOf(before?.params ?? params, node);
   const problems = removeObsoleteRoutes(old, vips.value);
   const stopped = await runAll("stop", changedVips(old, vips.value));
   const isStopped = stopped.kind === "exited" && stopped.status === OCF.success;

@@ -54,24 +54,22 @@ const disturbance = (name: string, title: string, begin: Incident["begin"]): Inc
 
 export const DISTURBANCES: readonly Incident[] = [
   disturbance("none", "No fault", () => Promise.resolve()),
-  ...[1.7, 2.3].flatMap((seconds) => [
-    disturbance(
-      `outage-${seconds}`,
-      `The network drops everything for ${seconds} s`,
-      ({ lab }) => inject(seconds * 1000, ...lab.hosts.map(silence)),
+  ...[
+    ...[1.7, 2.3].map((seconds) =>
+      disturbance(
+        `outage-${seconds}`,
+        `The network drops everything for ${seconds} s`,
+        ({ lab }) => inject(seconds * 1000, ...lab.hosts.map(silence)),
+      )
     ),
-    disturbance(
-      `pause-${seconds}`,
-      `The active host pauses for ${seconds} s`,
-      ({ active }) => inject(seconds * 1000, freeze(active), silence(active)),
+    ...[1, 1.7, 2.3, 6].map((seconds) =>
+      disturbance(
+        `pause-${seconds}`,
+        `The active host pauses for ${seconds} s`,
+        ({ active }) => inject(seconds * 1000, freeze(active), silence(active)),
+      )
     ),
-  ]).concat([1, 6].map((seconds) =>
-    disturbance(
-      `pause-${seconds}`,
-      `The active host pauses for ${seconds} s`,
-      ({ active }) => inject(seconds * 1000, freeze(active), silence(active)),
-    )
-  )).map((incident): Incident => ({ ...incident, takesTurns: true })),
+  ].map((incident): Incident => ({ ...incident, takesTurns: true })),
   disturbance(
     "standby-loss",
     "The standby loses 70 % of what it receives, for 40 s",

@@ -8,7 +8,7 @@ import {
   type ResourceId,
 } from "../../../model/mod.ts";
 import { tryRules } from "../../vip/drain_host.ts";
-import { readVipParams } from "../../vip/params.ts";
+import { vipsOf } from "../../vip/params.ts";
 
 export class DrainTrial {
   /** The kernel does not change while hb runs, so each definition needs to pass only once. */
@@ -22,8 +22,7 @@ export class DrainTrial {
   ): Promise<readonly { resource: ResourceId; message: string }[]> {
     const untried = resources.filter((one) => mayDrain(one) && !this.#passed.has(one));
     if (untried.length === 0 || missing.some(({ names }) => names === NFT_PATHS)) return [];
-    const vips = untried.map(({ params }) => readVipParams(params, node));
-    const problem = await tryRules(vips.flatMap((one) => one.ok ? one.value : []));
+    const problem = await tryRules(untried.flatMap(({ params }) => vipsOf(params, node)));
     if (problem === null) untried.forEach((one) => this.#passed.add(one));
     return problem === null ? [] : untried.map(({ id }) => ({
       resource: id,

@@ -18,7 +18,7 @@ import {
   standInResourcesOf,
 } from "../../../model/mod.ts";
 import { readNetworkInterfaces } from "../../../host/net/interfaces.ts";
-import { drainRuleFor, isAssigned, tryRules } from "../drain_host.ts";
+import { isAssigned, ownHopsFor, tryRules } from "../drain_host.ts";
 import type { Drainer } from "../drainer.ts";
 import { vipsOf } from "../params.ts";
 import { announceVip } from "../vip.ts";
@@ -63,9 +63,8 @@ export class StandInHolder {
     const virtualIps = addressesOfVipResources(config.resources);
     const offers = new Map<string, StandInOffer>();
     for (const [id, node] of isAble ? chosen : []) {
-      const rules = this.#vipsOf(id).map((vip) => drainRuleFor(vip, virtualIps));
-      if (!rules.every((rule) => rule.ok)) continue;
-      const hops = [...new Set(rules.map(({ value }) => value.hop))];
+      const hops = ownHopsFor(this.#vipsOf(id), virtualIps);
+      if (hops === null) continue;
       const offer = offers.get(`${node} ${hops}`) ?? { node, hops, resources: [] };
       offers.set(`${node} ${hops}`, { ...offer, resources: [...offer.resources, id] });
     }

@@ -1,10 +1,8 @@
 /** An address that this host has as a stand-in. The kernel removes it unless the daemon renews it. */
 import { addAddressToInterface, removeAddressFromInterface } from "../../../host/net/interfaces.ts";
 import { matchingInterfaceAddresses } from "../../../host/net/matching_addresses.ts";
-import { createVipOnInterface } from "../address.ts";
-import { buildArpProbe } from "../arp.ts";
+import { buildProbe, createVipOnInterface } from "../address.ts";
 import { interfaceOf } from "../drain_host.ts";
-import { buildIpv6DuplicateAddressProbe } from "../neighbour_discovery.ts";
 import { type ClaimWatch, watchClaims } from "../packet_socket.ts";
 import { buildVipInterfaceAddress, type VipParams } from "../params.ts";
 
@@ -37,10 +35,5 @@ export function advertise(vip: VipParams): void {
 /** Notices the frames with which another host draws the address's traffic to itself. */
 export function watchRival(vip: VipParams): ClaimWatch | null {
   const { index = 0, mac = null } = interfaceOf(vip) ?? {};
-  if (mac === null) return null;
-  return watchClaims(
-    vip.version === 4
-      ? buildArpProbe(vip.address, index, mac)
-      : buildIpv6DuplicateAddressProbe(vip.address, index, mac),
-  );
+  return mac === null ? null : watchClaims(buildProbe(vip.address, index, mac));
 }

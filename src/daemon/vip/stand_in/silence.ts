@@ -4,8 +4,7 @@ import type { NetworkInterface } from "../../../host/net/interfaces.ts";
 import { formatIp } from "../../../host/net/ip.ts";
 import { defaultGateway } from "../../../host/net/routes.ts";
 import type { ClusterConfig, NodeName } from "../../../model/mod.ts";
-import { buildArpProbe } from "../arp.ts";
-import { buildIpv6DuplicateAddressProbe } from "../neighbour_discovery.ts";
+import { buildProbe } from "../address.ts";
 import { type DuplicateAddressProbeTiming, probeForDuplicateAddress } from "../packet_socket.ts";
 import { sameFamily } from "../params.ts";
 
@@ -40,9 +39,7 @@ export async function isHostSilent(
       !virtualIps.has(formatIp(address)) && haveSameNetworkPrefix(target, address, prefix)
     )?.address;
     if (mac === null || own === undefined) return null;
-    const probe = typeof target === "number"
-      ? buildArpProbe(target, index, mac, own as typeof target)
-      : buildIpv6DuplicateAddressProbe(target, index, mac, own as typeof target);
+    const probe = buildProbe(target, index, mac, own);
     const reply = await probeForDuplicateAddress(probe, () => true, timing, signal);
     return reply.ok ? reply.value !== null : null;
   };

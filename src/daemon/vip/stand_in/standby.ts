@@ -2,10 +2,10 @@
  * The standby's side of a stand-in (`model/stand_in.ts`).
  *
  * It drops the segments of the silent host's connections, which therefore only wait. It forwards
- * none, because a kernel that resumes would reset those that are this node's. The engine still counts the resource as stopped here. A stand-in ends in one of three
- * ways:
+ * none, because a kernel that resumes would reset those that are this node's. The engine still
+ * counts the resource as stopped here. A stand-in ends in one of three ways:
  * - The planner starts the resource on this node, which keeps the address.
- * - Another node has the address and forwards to this one. An ordinary drain follows.
+ * - Another node has the address and forwards to this one. An unlimited drain follows.
  * - Neither happens in time, or this node must not serve. Its connections are reset.
  */
 import { getOrInsertComputed, parseIp } from "../../../base/mod.ts";
@@ -32,8 +32,9 @@ import {
   type ResourceId,
   standInResourcesOf,
 } from "../../../model/mod.ts";
-import { drainRuleFor, interfaceOf, isAssigned, neighbourAmong } from "../drain_host.ts";
+import { interfaceOf, isAssigned, neighbourAmong, ownHopsFor } from "../drain_host.ts";
 import type { Drainer } from "../drainer.ts";
+import { REPEATS } from "../gratuitous_arp.ts";
 import type { ClaimWatch } from "../packet_socket.ts";
 import { type VipParams, vipsOf } from "../params.ts";
 import { advertise, lend, watchRival, withdraw } from "./lent_address.ts";
@@ -43,7 +44,6 @@ import { isHostSilent, neighboursOn } from "./silence.ts";
 /** The returning host's kernel resets this node's connections until it has been contradicted. */
 const POLL: Millis = 5;
 const RENEWAL: Millis = 500;
-const ANNOUNCEMENTS: readonly Millis[] = [0, 100, 300, 600, 1100, 2000];
 /** The pause between two series of probes. */
 const RETRY: Millis = 100;
 /** Added to twice deadtime. By then, the planner has started the resource or decided against it. */
@@ -205,14 +205,13 @@ export class StandInStandby {
     const virtualIps = addressesOfVipResources(this.config().resources);
     for (const one of ready.filter(({ resource }) => this.drainer.isStandingIn(resource.id))) {
       const { resource: { id }, vips } = one;
-      const own = vips.map((vip) => drainRuleFor(vip, virtualIps));
-      if (!own.every((rule) => rule.ok) || vips.some((vip) => lend(vip) !== null)) {
+      const hops = ownHopsFor(vips, virtualIps);
+      if (hops === null || vips.some((vip) => lend(vip) !== null)) {
         vips.forEach(withdraw);
         continue;
       }
       const rivals = vips.map(watchRival);
       this.#standing.set(id, { ...one, began: bootNow(), rivals, announced: 0 });
-      const hops = [...new Set(own.map(({ value }) => value.hop))];
       this.daemon.setAttribute(drainAttributeName(id), formatStandIn(hops));
     }
     const begun = asked.filter(({ resource }) => this.#standing.has(resource.id));
@@ -231,7 +230,7 @@ export class StandInStandby {
     const now = bootNow();
     for (const standing of this.#standing.values()) {
       const { vips, rivals, began, announced } = standing;
-      const isDue = millisBetween(began, now) >= (ANNOUNCEMENTS[announced] ?? Infinity);
+      const isDue = millisBetween(began, now) >= (REPEATS[announced] ?? Infinity);
       if (isDue) standing.announced += 1;
       vips.filter((_, at) => rivals[at]?.take() || isDue).forEach(advertise);
     }
