@@ -137,7 +137,7 @@ export class StandInStandby {
       return isLent ? NOT_RUNNING : await this.drainer.around(operation, run);
     }
     if (action === "stop") this.#abandon([id], "hb has stopped the resource");
-    if (this.drainer.isStandingIn(id)) {
+    else if (this.drainer.isStandingIn(id)) {
       this.#forget(id);
       for (const vip of vipsOf(params, this.self)) lend(vip, true);
       this.daemon.setAttribute(drainAttributeName(id), null);
