@@ -57,6 +57,9 @@ scenario("a pause cuts no connection on either node, and the next one moves noth
   await sleepMillis(3500);
   await n1.reconnectSilently();
   assertEquals(await client.ask("during"), "n2");
+  // The scan for strays must not take the address for an administrator's.
+  await sleepMillis(12_000);
+  assert(!Deno.readTextFileSync(n2.logFile).includes("outside of hb"));
   const waiting = client.ask("before");
   await sleepMillis(500);
   await resume();

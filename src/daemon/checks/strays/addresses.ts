@@ -3,6 +3,7 @@ import { canonicalIpv6, ipAddressesAddedByResource } from "../../../config/mod.t
 import type { ResourceConfig, ResourceId, StrayResource } from "../../../model/mod.ts";
 import type { NetworkInterface, NetworkInterfaces } from "../../../host/net/interfaces.ts";
 import { formatIpv4, formatIpv6 } from "../../../host/net/ip.ts";
+import { isLent } from "../../vip/stand_in/lent_address.ts";
 
 interface Owner {
   readonly resource: ResourceId;
@@ -34,7 +35,7 @@ export const findVirtualIpsOnLocalInterfaces = (
   owners.size === 0
     ? []
     : [...interfaces.values()].flatMap((link) =>
-      [...link.addresses, ...link.ipv6Addresses].flatMap(
+      [...link.addresses, ...link.ipv6Addresses].filter(({ address }) => !isLent(address)).flatMap(
         ({ address, prefix }): readonly StrayResource[] => {
           const text = typeof address === "number"
             ? formatIpv4(address)

@@ -265,6 +265,7 @@ function groupIntoIncidents(events: readonly Entry[]): readonly (readonly Entry[
       incidents.push([]);
       ordered.clear();
     }
+    if (event.kind === "peerDead") includeStandInsSince(beginOf(one), incidents);
     incidents.at(-1)?.push(one);
     ends.set(one.node, wall + maxPauseAfter(event));
     if (event.kind === "unitRestarted") restartEnd = wall + event.timeout + 1000;
@@ -359,6 +360,15 @@ function rejoinSince(began: WallTime, incidents: Entry[][]): void {
     const aside = incidents.pop() ?? [];
     incidents.at(-1)?.push(...aside);
   }
+}
+
+/** A stand-in belongs to the loss of its holder, even if other events have come between. */
+function includeStandInsSince(began: WallTime, incidents: Entry[][]): void {
+  const first = incidents.findLastIndex((one) => (one.at(-1)?.wall ?? began) < began) + 1;
+  const standIns = incidents.slice(first, -1).flat().filter(({ wall, event }) =>
+    wall > began && (event.kind === "stoodIn" || event.kind === "standInAbandoned")
+  );
+  incidents.at(-1)?.unshift(...standIns);
 }
 
 /** Merges the incidents since a hang began: the takeover, and the return of the node. */

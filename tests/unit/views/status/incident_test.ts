@@ -298,6 +298,11 @@ Deno.test("the downtime of a crash ends when a stand-in serves, unless it gives 
       [5100, { ...SERVES, resources: ["vip"] }],
     ]))?.downtime.join();
   assertMatch(await downtimeWith([2400, stoodIn]) ?? "", /down for up to 400ms after the last/);
+  const aside = { kind: "adopted", resource: "other" };
+  assertEquals(
+    await downtimeWith([2400, stoodIn], [4000, aside]),
+    await downtimeWith([2400, stoodIn]),
+  );
   assertEquals(await downtimeWith([2400, stoodIn], [3000, abandoned]), await downtimeWith());
   assertMatch(await downtimeWith() ?? "", /down for up to 3\.1s/);
 });
