@@ -165,6 +165,7 @@ export {
   replaceResourcesInConstraints,
 } from "./change/clones.ts";
 export { ipAddressesAddedByResource } from "./check/addresses.ts";
+export { servicesToHealthCheckViaVip, type ServiceToHealthCheckViaVip } from "./external_checks.ts";
 export {
   buildFirewallCmdArgv,
   firewallCmdPortArguments,

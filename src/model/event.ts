@@ -80,10 +80,10 @@ interface Events {
    */
   takeoverHeld: { node: NodeName };
   /**
-   * In a two-node cluster, the peer sends no heartbeats, but a virtual IP still answers pings. This
-   * node therefore delays its takeover. `held` is false when the delay ends.
+   * In a two-node cluster, the peer sends no heartbeats, but a virtual IP still answers pings, or
+   * the check of `service`. This node therefore delays its takeover, until `held` is false.
    */
-  addressHold: { node: NodeName; address: string; held: boolean };
+  addressHold: { node: NodeName; address: string; service?: ResourceId; held: boolean };
   /** `hasOthers` marks the failure of a local interface while another local link is up. */
   link: { link: LinkName; node: NodeName | null; up: boolean; why: string; hasOthers?: true };
   /** A ping node has become reachable or unreachable. `silent` is the time without a reply. */

@@ -87,6 +87,29 @@ Deno.test("nothing stands in while another member or another link reaches the ho
   assertEquals(two.run(5000), []);
 });
 
+Deno.test("a pause that outlasts the lease, but not deadtime, does not restart the address", () => {
+  for (const [count, stalled] of [[2, N1], [3, N1], [3, N2]] as const) {
+    const { rig } = new Site(shapeOf(count, { groups: [`web: vip nginx prefer ${stalled}`] }));
+    rig.afterStep = () =>
+      assertEquals(rig.names.filter((name) => rig.runsOn(name).includes(VIP)), [stalled]);
+    rig.pause(stalled);
+    rig.run(1600);
+    rig.resume(stalled);
+    rig.run(10_000);
+    assert(rig.reports(stalled).some(({ kind }) => kind === "paused"));
+  }
+});
+
+Deno.test("a node that resumes without regaining its lease still removes the address", () => {
+  const { rig } = new Site(shapeOf(3));
+  rig.pause(N1);
+  rig.run(1600);
+  for (const other of [N2, N3]) rig.network.cut(N1, other), rig.network.cut(other, N1);
+  rig.resume(N1);
+  rig.run(1000);
+  assertEquals(rig.runsOn(N1).includes(VIP), false);
+});
+
 Deno.test("no other node is named while a standby may have missed the change of the offer", () => {
   const site = new Site(shapeOf(3));
   const { rig } = site;

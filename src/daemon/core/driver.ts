@@ -11,6 +11,7 @@
  * If the timer is late, the engine gets the datagrams queued in the kernel. So it sees its peers'
  * heartbeats before it evaluates their timeouts and its own lease.
  */
+import type { ServiceToHealthCheckViaVip } from "../../config/mod.ts";
 import type { ResourceAgentOperation } from "../../engine/executor/mod.ts";
 import type { ArbiterRequest } from "../../engine/arbiter/mod.ts";
 import type { FenceAgentOperation } from "../../engine/fencing/mod.ts";
@@ -95,6 +96,7 @@ export interface EngineEffectHandlers {
   progress(): void;
   ping(): void;
   pingVirtualIps(resources: readonly ResourceConfig[]): void;
+  checkServices(services: readonly ServiceToHealthCheckViaVip[]): void;
   verifyReadiness(resources: readonly ResourceConfig[], isRequested: boolean): void;
   scanFiles(request: number): void;
   cleanUp(resource: ResourceId | null): void;
@@ -340,6 +342,8 @@ export class Driver {
         return this.handlers.feedWatchdog();
       case "ping":
         return this.handlers.ping();
+      case "checkServices":
+        return this.handlers.checkServices(effect.services);
       case "pingVirtualIps":
         return this.handlers.pingVirtualIps(effect.resources);
       case "verifyReadiness":

@@ -33,6 +33,7 @@ import { ArbiterWriteChecker } from "../arbiter/write_check.ts";
 import { SbdMonitor } from "../fence/sbd_monitor.ts";
 import { Watchdog } from "../fence/watchdog.ts";
 import { PingNodeMonitor } from "../ping/pings.ts";
+import { PeerServices } from "../checks/external/peer_services.ts";
 import { VirtualIpPinger } from "../ping/virtual_ip_pings.ts";
 import type { NetworkInterfaces } from "../../host/net/interfaces.ts";
 import { warnOfFirewalledHeartbeatPorts } from "../../host/facts/closed_link_ports.ts";
@@ -62,6 +63,7 @@ export class DaemonBackgroundServices {
   readonly watchdog: Watchdog;
   readonly pings: PingNodeMonitor;
   readonly virtualIpPings: VirtualIpPinger;
+  readonly peerServices: PeerServices;
   readonly readiness: StartPrerequisiteVerifier;
   readonly disks: DiskWatch;
   readonly #sharedFiles: SharedFiles;
@@ -119,6 +121,7 @@ export class DaemonBackgroundServices {
       (address) => turn({ kind: "virtualIpAnswered", address }),
       logProblem,
     );
+    this.peerServices = new PeerServices((service) => turn({ kind: "serviceAnswered", service }));
     this.#sharedFiles = new SharedFiles(state, compareFiles, logProblem);
     this.readiness = new StartPrerequisiteVerifier(
       self,
@@ -304,6 +307,7 @@ export class DaemonBackgroundServices {
   close(isIdle: boolean): void {
     this.pings.close();
     this.virtualIpPings.close();
+    this.peerServices.close();
     this.#sbd.close();
     void this.arbiterWrites.close();
     this.#units.close();

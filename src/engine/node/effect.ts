@@ -1,4 +1,5 @@
 /** The side effects that the engine requests. The driver executes them in order. */
+import type { ServiceToHealthCheckViaVip } from "../../config/mod.ts";
 import type { ResourceAgentOperation } from "../executor/mod.ts";
 import type { ArbiterRequest } from "../arbiter/mod.ts";
 import type { FenceAgentOperation } from "../fencing/mod.ts";
@@ -55,6 +56,8 @@ export type Effect =
    * `virtualIpAnswered` input may follow.
    */
   | { readonly kind: "pingVirtualIps"; readonly resources: readonly ResourceConfig[] }
+  /** Checks services through their virtual IPs on the peer. `serviceAnswered` inputs may follow. */
+  | { readonly kind: "checkServices"; readonly services: readonly ServiceToHealthCheckViaVip[] }
   /**
    * Verifies that this host could start the resources. The engine later receives the result as a
    * `readinessVerified` input.

@@ -54,7 +54,7 @@ const FULL_STEP_HEARTBEATS = 5;
  */
 const ROUTINE = ["keepalive", "agents"];
 /** The names of the timeouts that are reset whenever a peer's message or a ping reply arrives. */
-const PEER_TIMEOUTS = ["membership", "heartbeat requests", "ping nodes"];
+const PEER_TIMEOUTS = ["membership", "heartbeat requests", "ping nodes", "service checks"];
 /** The kinds of engine input that may contain nothing new. */
 const MAY_REPEAT: readonly EngineInput["kind"][] = ["wake", "datagram", "agentFinished"];
 

@@ -73,6 +73,8 @@ export type EngineInput =
    * pings.
    */
   | { readonly kind: "virtualIpAnswered"; readonly address: string }
+  /** A service on another host has passed the check that `checkServices` requested. */
+  | { readonly kind: "serviceAnswered"; readonly service: ResourceId }
   /** The state of the watchdog device, whenever it changes. */
   | { readonly kind: "watchdog"; readonly state: WatchdogDeviceStatus }
   /** The result of each check of this host's sbd daemon. */

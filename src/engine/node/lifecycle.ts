@@ -19,11 +19,13 @@ import {
   type ClusterConfig,
   type Event,
   type Instant,
+  instantAfter,
   millisBetween,
   mustStopWithoutQuorum,
   type NodeName,
   type ResourceId,
   safetyPolicyOf,
+  standInResourcesOf,
   type Unit,
 } from "../../model/mod.ts";
 import type { ActiveConfig } from "../reconfiguration/mod.ts";
@@ -35,6 +37,7 @@ import type { LeaseExemption } from "./resources/lease_exemption.ts";
 import {
   leaseFreeResources,
   resourcesThatPeerAwaits,
+  resourcesThatPeerSpares,
   resourcesToLeaveRunning,
 } from "./resources/left_running.ts";
 import type { ShutdownStallDetector } from "./shutdown_progress.ts";
@@ -75,6 +78,8 @@ export class Lifecycle {
   #awaitsPeersSince: Instant | null = null;
   #hadLease = false;
   #panic: string | null = null;
+  /** See `keepAddresses`. */
+  #keepsAddressesUntil: Instant | null = null;
 
   constructor(
     private readonly membership: Membership,
@@ -163,6 +168,15 @@ export class Lifecycle {
   }
 
   /**
+   * Gives this node a few heartbeats to regain its lease after a pause, before it stops an address
+   * that allows a stand-in. That address may overlap anyway, and a stop would cut its connections.
+   */
+  keepAddresses(isInTime: boolean, { keepalive, watchdog }: ClusterConfig, now: Instant): void {
+    const keeps = isInTime && watchdog === null;
+    this.#keepsAddressesUntil = keeps ? instantAfter(now, 3 * keepalive) : null;
+  }
+
+  /**
    * Stops the resources that have kept running since before this node was fenced. Unfencing would
    * otherwise give them access to the storage again.
    */
@@ -178,11 +192,12 @@ export class Lifecycle {
 
   settle(active: ActiveConfig, now: Instant): readonly Event[] {
     const { config } = active;
+    if (now >= (this.#keepsAddressesUntil ?? now)) this.#keepsAddressesUntil = null;
     if (this.#awaitsPeersSince !== null) this.exemption.updateForShutdown(config);
     else this.exemption.update(config, this.mayRun(config, now));
     this.#probeIfLeaseEnded(config, now);
     const events = [
-      ...this.#stopAfterHang(config, now),
+      ...this.#stopAfterHang(active, now),
       ...this.#stopIfLeaseExpired(active, now),
     ];
     if (this.#localStop !== null) events.push(...this.#continueLocalStop(config, now));
@@ -220,13 +235,17 @@ export class Lifecycle {
     this.#hadLease = hasLease;
   }
 
-  #stopAfterHang(config: ClusterConfig, now: Instant): readonly Event[] {
+  #stopAfterHang(active: ActiveConfig, now: Instant): readonly Event[] {
+    const { config } = active;
     // A peer that ignores quorum takes over even if this node needs no lease.
     const mayAdopt = safetyPolicyOf(config).ignoresQuorum
       ? this.membership.hasQuorumLease(now)
       : this.hasLeaseOrNeedsNone(config, now);
     if (!this.hang.settle(mayAdopt, now)) return [];
-    const keeps = this.#keptWithoutLease(config);
+    const needsNoLease = this.#keptWithoutLease(config);
+    const spared = resourcesThatPeerSpares(this.membership, active);
+    const keeps: ResourcePredicate = (id) =>
+      needsNoLease(id) || spared.has(resourceIdWithoutInstanceNumber(id));
     if (this.#localStop !== null || this.#resourcesToStop(keeps).length === 0) return [];
     return this.#interrupt("this node's daemon hung for longer than deadtime", false, keeps, now);
   }
@@ -267,7 +286,9 @@ export class Lifecycle {
 
   #keptWithoutLease(config: ClusterConfig): ResourcePredicate {
     const free = leaseFreeResources(config);
-    return (id) => free.has(id) || this.exemption.covers(id);
+    return (id) =>
+      free.has(id) || this.exemption.covers(id) ||
+      (this.#keepsAddressesUntil !== null && standInResourcesOf(config).has(id));
   }
 
   /**

@@ -115,6 +115,7 @@ export class Node {
       shutdown: () => this.#shutdown.deadline,
       lifetimes: () => settingExpiry.deadline(this.#now),
       "virtual IP pings": () => this.#parts.addressHold.deadline,
+      "service checks": () => this.#parts.serviceHold.deadline(this.#activeConfig.config),
       ...safeguards.deadlines,
       // A releasing node only waits for its agents to exit.
       agents: () => lifecycle.phase === "releasing" ? NEVER : executor.deadline(),
@@ -291,6 +292,8 @@ export class Node {
         return safeguards.handleInput(input, now);
       case "virtualIpAnswered":
         return this.#parts.addressHold.noteReply(input.address);
+      case "serviceAnswered":
+        return this.#parts.serviceHold.noteAnswer(input.service, now);
       case "externalChecks":
         return this.#warn("the external checks", () => this.#parts.external.update(input.report));
       case "standInOffers":
@@ -702,7 +705,11 @@ export class Node {
     const runs = () => executor.active().some((id) => !leaseFreeResources(config).has(id));
     safeguards.unfence(this.#storage.obstacle(config, now), now);
     safeguards.settle({ config, overdue, runs, leaves: lifecycle.phase === "left" }, now);
-    this.#out.push(...safeguards.drain(), ...this.#parts.addressHold.settle(config, now));
+    this.#out.push(
+      ...safeguards.drain(),
+      ...this.#parts.serviceHold.settle(config, now),
+      ...this.#parts.addressHold.settle(config, now),
+    );
   }
 
   /** Records which replicas follow this node's primaries. The planner reads that record. */
@@ -777,6 +784,7 @@ export class Node {
       succeeds: this.#succeeds,
       lent: safeguards.lend(config, now),
       ...change.heartbeatFields,
+      spares: this.#parts.serviceHold.spares,
       configDigest,
       settings: runtimeSettings.settings,
       cutOffFor: links.cutOffFor(now),

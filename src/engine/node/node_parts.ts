@@ -14,6 +14,7 @@ import { WallClock } from "../../model/mod.ts";
 import { ConfigActivationStateMachine, ConfigTransactions } from "../reconfiguration/mod.ts";
 import { MessageCodec } from "../wire/mod.ts";
 import { AddressHold } from "./safeguards/address_hold.ts";
+import { ServiceHold } from "./safeguards/service_hold.ts";
 import { StandInWatch } from "./safeguards/stand_in_watch.ts";
 import { TransientAttributes } from "./settings/attributes.ts";
 import { StandbyHealthCheckResultStore } from "./resources/external_results.ts";
@@ -88,10 +89,12 @@ export function createNodeParts(init: NodeEngineOptions) {
   wall.note(init.wall, now);
   const watched = { self, membership, reports, leadership };
   const entries = new NodeEntries(watched, saved?.nodes ?? {}, stateSavedInThisBoot(init) !== null);
+  const serviceHold = new ServiceHold(self, membership, entries, executor);
   return {
     self,
     absentNodes: new AbsentNodes(membership, reports, leadership),
-    addressHold: new AddressHold(membership, entries),
+    addressHold: new AddressHold(membership, entries, serviceHold),
+    serviceHold,
     attributes,
     change,
     codec,

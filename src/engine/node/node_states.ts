@@ -40,6 +40,7 @@ import type { ObservationTracker } from "./readiness/observations.ts";
 import type { ResourceReadinessTracker } from "./readiness/readiness.ts";
 import type { RejoiningNodeTracker } from "./resources/rejoining.ts";
 import type { Safeguards } from "./safeguards/safeguards.ts";
+import type { ServiceHold } from "./safeguards/service_hold.ts";
 import { assert, type Guard } from "../../base/mod.ts";
 import { peerFactsOf, type PeerSources, resourcesLeftRunningOn } from "./peer_facts.ts";
 import { stopEvidenceOf, type Uncovered } from "./stop_evidence.ts";
@@ -58,6 +59,7 @@ export interface NodeStateParts extends PeerSources {
     Safeguards,
     "fencing" | "hasOnlyVmWatchdog" | "pingScoreOf" | "watchdogOf"
   >;
+  readonly serviceHold: Pick<ServiceHold, "resources">;
   readonly transactions: Pick<ConfigTransactions, "installationOn">;
 }
 
@@ -272,7 +274,13 @@ function departed(
   const left: NodeReport["resources"] = uncovered === "leftRunning"
     ? resourcesLeftRunningOn(name, sources)
     : {};
-  const except = mayStillRun(name, uncovered, Object.keys(left) as ResourceId[], sources);
+  const answering = evidence === "assumed" ? sources.serviceHold.resources(sources.config) : [];
+  const except = [
+    ...new Set([
+      ...mayStillRun(name, uncovered, Object.keys(left) as ResourceId[], sources),
+      ...answering,
+    ]),
+  ];
   const standing = except.length === 0 ? "offline" : evidence === "reported" ? "left" : "silent";
   // An administrator may have promoted a replica after its daemon's last report.
   const manual = uncovered === "none"

@@ -61,7 +61,7 @@ export function peerFactsOf(
     hasReturned: peer.kind !== "alive" &&
       leadership.generationOf(name) > (peer.kind === "unseen" ? 0 : peer.generation),
     failedStop: failedStop === undefined ? null : failedStop[0] as ResourceId,
-    answersPing: addressHold.current?.node === name,
+    answersPing: addressHold.current?.node === name && addressHold.current.service === undefined,
     isReset: isResetByWatchdog(name, sources, config, now),
   };
 }

@@ -180,6 +180,11 @@ const HEARTBEAT = v.object({
    * from its only peer, because the sender has stalled or was isolated. Absent if 0.
    */
   grace: v.optional(duration),
+  /**
+   * The virtual IPs and their services that the sender leaves on its only peer, because they answer
+   * its checks. Absent if there are none.
+   */
+  spares: v.optional(v.pipe(v.array(brandedNameSchema<ResourceId>()), v.readonly())),
   /** The sender's hb version and protocol levels. */
   release: ADVERTISED_HB_VERSION_SCHEMA,
 });

@@ -33,7 +33,7 @@ export interface SafetyPolicy {
   readonly awaitsFencing: boolean;
   /** Heartbeats that could be replays delay a takeover. */
   readonly hasTakeoverHold: boolean;
-  /** A virtual IP that answers a ping blocks the takeover from an unseen peer. */
+  /** A virtual IP that still answers blocks the takeover from a peer without heartbeats. */
   readonly hasAddressHold: boolean;
 }
 

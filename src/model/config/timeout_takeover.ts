@@ -74,7 +74,10 @@ export const needsStopProof = (config: ClusterConfig): boolean =>
  * A dependent follows its primary. A primary stays with its dependent only if it is a bare address:
  * a web server must not wait for a job that is colocated with it.
  */
-function unitsTiedTo(resources: readonly ResourceId[], config: ClusterConfig): readonly Unit[] {
+export function unitsTiedTo(
+  resources: readonly ResourceId[],
+  config: ClusterConfig,
+): readonly Unit[] {
   const units = new Map(
     unitsOf(config).flatMap((unit) => namesOfUnit(unit).map((name) => [name, unit] as const)),
   );

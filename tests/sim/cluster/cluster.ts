@@ -382,6 +382,7 @@ export class SimulatedCluster {
       case "feedWatchdog":
       case "ping":
       case "pingVirtualIps":
+      case "checkServices":
         return this.external.execute(name, daemon, effect);
       case "verifyReadiness":
         return this.readiness.verify(name, daemon, effect.resources);

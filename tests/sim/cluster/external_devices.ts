@@ -4,6 +4,7 @@
  */
 import type { ArbiterRequest, ArbiterResponse } from "../../../src/engine/arbiter/mod.ts";
 import type { FenceAgentOperation, FenceAgentResult } from "../../../src/engine/fencing/mod.ts";
+import type { ServiceToHealthCheckViaVip as Service } from "../../../src/config/mod.ts";
 import type { Random } from "../../../src/base/mod.ts";
 import {
   instantAfter,
@@ -27,7 +28,7 @@ export interface DeviceTiming {
 
 type ExternalEffect = Extract<
   Effect,
-  { kind: "runFence" | "askArbiter" | "feedWatchdog" | "ping" | "pingVirtualIps" }
+  { kind: "runFence" | "askArbiter" | "feedWatchdog" | "ping" | "pingVirtualIps" | "checkServices" }
 >;
 
 /** The daemon reads ping replies after this many milliseconds. */
@@ -52,6 +53,8 @@ export class ExternalDevices {
    * firewall drops the pings.
    */
   virtualIpsAnswer = false;
+  /** The nodes whose checks of the peer's services get no answer. */
+  readonly cutOffFromServices = new Set<NodeName>();
 
   constructor(
     private readonly cluster: SimulatedCluster,
@@ -101,6 +104,8 @@ export class ExternalDevices {
         return this.feed(name, daemon);
       case "pingVirtualIps":
         return effect.resources.forEach((resource) => this.#pingVirtualIp(name, daemon, resource));
+      case "checkServices":
+        return effect.services.forEach((service) => this.#checkService(name, daemon, service));
       case "ping":
         for (const ping of daemon.working.pings) {
           this.cluster.onHost(name, PING_REPLY, () => this.#reply(name, daemon, ping.name));
@@ -115,6 +120,17 @@ export class ExternalDevices {
     if (!this.virtualIpsAnswer || activeNodes.length === 0 || activeNodes.includes(name)) return;
     const reply = { kind: "virtualIpAnswered", address: params["address"] ?? "" } as const;
     this.cluster.onHost(name, PING_REPLY, () => this.cluster.deliver(name, daemon, reply));
+  }
+
+  #checkService(name: NodeName, daemon: SimulatedDaemon, { vip, resource }: Service): void {
+    const { cluster } = this;
+    const holders = cluster.names.filter((node) => cluster.host(node).running.has(vip));
+    const answers = !this.cutOffFromServices.has(name) && !holders.includes(name) &&
+      holders.map((node) => cluster.host(node)).some((host) =>
+        host.frozen === null && host.running.has(resource) && !host.frozenServices.has(resource)
+      );
+    const answer = { kind: "serviceAnswered", service: resource } as const;
+    if (answers) cluster.onHost(name, PING_REPLY, () => cluster.deliver(name, daemon, answer));
   }
 
   #reportWatchdog(name: NodeName, daemon: SimulatedDaemon, armed: boolean): void {

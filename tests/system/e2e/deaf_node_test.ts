@@ -3,16 +3,25 @@
  * which node has the virtual IP and serves the client.
  */
 import { assertEquals } from "@std/assert";
-import { type LabNode, labNow, sleepMillis, until } from "../../../src/cli/demo/lab/mod.ts";
+import {
+  labClusterToml,
+  type LabNode,
+  labNow,
+  sleepMillis,
+  until,
+} from "../../../src/cli/demo/lab/mod.ts";
 import {
   awaitAllReportActive,
   awaitSoleActiveNode,
   eventKindsOf,
   EVENTUAL_TIMEOUT_MS,
+  GROUP_NAME,
+  scenario,
   scenarioServedByN1,
   SERVICE_ADDRESS,
   type ServingCluster,
 } from "./scenario.ts";
+import { monitorAddresses } from "../../support/lab/address_monitor.ts";
 
 const NFT = { nft: "nftables" };
 const TIMES = { deadtime: "2s", initdead: "3s" };
@@ -137,3 +146,27 @@ scenarioServedByN1(
     for (const _ of [1, 2, 3]) await n1KeepsServing(stage);
   },
 );
+
+scenario("a deaf standby leaves a site that answers, and takes it over after a crash", {
+  needs: NFT,
+}, async (lab) => {
+  const more = `overlap = true\ncheck = { http = "http://${SERVICE_ADDRESS}/" }`;
+  const group = { name: GROUP_NAME, address: SERVICE_ADDRESS, prefer: ["n1"], more };
+  await lab.configure(labClusterToml({
+    nodes: lab.names,
+    directory: lab.directory,
+    deadtime: "5s",
+    initdead: "10s",
+    groups: [{ ...group, agent: `lsb:${lab.service}` }],
+  }));
+  const [n1, n2] = [lab.node(1), lab.node(2)];
+  const [probe, addressMonitor] = [lab.probe(SERVICE_ADDRESS, 100), monitorAddresses(lab)];
+  for (const node of lab.nodes) node.start();
+  await awaitAllReportActive(lab, "n1", EVENTUAL_TIMEOUT_MS);
+  await dropInput(n2, "meta l4proto udp");
+  await warns(n2, "Takeover held back: web-service still answers");
+  await n1KeepsServing({ lab, n1, n2, probe, addressMonitor });
+  assertEquals((await eventKindsOf(n1)).filter((kind) => kind === "releasing"), []);
+  await n1.crash();
+  await awaitSoleActiveNode(addressMonitor, "n2", EVENTUAL_TIMEOUT_MS);
+});

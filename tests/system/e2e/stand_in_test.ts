@@ -159,11 +159,12 @@ scenario("a stand-in ends with its daemon, and the holder draws the clients back
 });
 
 scenario(
-  "a pause that outlasts the lease ends without an address conflict",
+  "a pause that outlasts the lease cuts no connection, and causes no address conflict",
   { needs },
   async (lab) => {
     const client = await start(lab, "12s");
     const [n1, n2] = [lab.node(1), lab.node(2)];
+    assertEquals(await client.ask("before"), "n1");
     const resume = await pause(n1);
     await sleepMillis(9500);
     assertEquals(await client.ask("during"), "n2");
@@ -171,6 +172,7 @@ scenario(
     await eventually(async () => !await holds(n2), "n2 gives the address back");
     await sleepMillis(WATCH + 1000);
     assertEquals([await client.ask("during"), await client.ask("after")], ["n2", "n1"]);
+    assertEquals(await client.ask("before"), "n1");
     assert(!Deno.readTextFileSync(n1.logFile).includes("Address conflict"));
   },
 );

@@ -66,6 +66,7 @@ class DriverFixture {
       verifyReadiness: () => void this.log.push("verifyReadiness"),
       scanFiles: () => void this.log.push("scanFiles"),
       cleanUp: () => void this.log.push("cleanUp"),
+      checkServices: () => void this.log.push("check services"),
       pingVirtualIps: () => void this.log.push("ping virtual IPs"),
       ping: () => void this.log.push("ping"),
       panic: (why) => void this.log.push(`panic ${why}`),

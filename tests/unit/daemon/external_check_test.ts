@@ -5,7 +5,7 @@
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { explainUnreachablePort } from "../../../src/daemon/checks/external/firewall_advice.ts";
 import { ServiceReachabilityCheckRunner } from "../../../src/daemon/checks/external/rounds.ts";
-import { servicesToHealthCheckViaVip } from "../../../src/daemon/checks/external/targets.ts";
+import { servicesToHealthCheckViaVip } from "../../../src/config/external_checks.ts";
 import { readFirewalldRules } from "../../../src/host/facts/firewalld.ts";
 import { ok, refuse } from "../../../src/base/mod.ts";
 import type { HealthCheckResult, NodeName } from "../../../src/model/mod.ts";

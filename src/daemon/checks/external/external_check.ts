@@ -23,7 +23,7 @@ import {
 } from "../../../model/mod.ts";
 import type { NodeView } from "../../../engine/node/mod.ts";
 import { reachesNoPingNode } from "../../../views/status/mod.ts";
-import type { ServiceToHealthCheckViaVip } from "./targets.ts";
+import type { ServiceToHealthCheckViaVip } from "../../../config/mod.ts";
 
 export interface ServiceReachabilityCheckIo {
   run(check: HealthCheck): Promise<HealthCheckResult>;

@@ -10,7 +10,8 @@ import type {
 } from "../../../model/mod.ts";
 import type { ClusterStatusSnapshot } from "../../../engine/node/mod.ts";
 import { ServiceReachabilityCheck, type ServiceReachabilityCheckIo } from "./external_check.ts";
-import { nodeRunningServiceAndVip, servicesToHealthCheckViaVip } from "./targets.ts";
+import { servicesToHealthCheckViaVip } from "../../../config/mod.ts";
+import { nodeRunningServiceAndVip } from "./targets.ts";
 
 /**
  * The minimum time between two rounds of testing services through their virtual IPs. Each round

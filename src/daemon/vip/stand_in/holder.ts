@@ -11,6 +11,7 @@ import { bootNow } from "../../../host/system/clock.ts";
 import { guard } from "../../../host/system/guard.ts";
 import {
   type ClusterConfig,
+  type Millis,
   type NodeName,
   type ResourceConfig,
   type ResourceId,
@@ -24,6 +25,9 @@ import { vipsOf } from "../params.ts";
 import { announceVip } from "../vip.ts";
 import { StandInChoice } from "./rules.ts";
 
+/** A trial of the rules can fail for a passing reason, such as an overloaded host at boot. */
+const RETRY: Millis = 60_000;
+
 export interface HolderHost {
   readonly offer: (offers: StandInOffer[]) => void;
   readonly mayClaim: (id: ResourceId) => boolean;
@@ -34,7 +38,7 @@ export class StandInHolder {
   /** The inputs of the last offers. */
   #basis: readonly unknown[] = [];
   /** Whether the kernel accepts the rules under a configuration. */
-  readonly #hasRules = new WeakMap<ClusterConfig, { value: boolean }>();
+  readonly #hasRules = new WeakMap<ClusterConfig, { value: boolean; retryAt: number }>();
   #offered: string = "[]";
   #doubted: ReadonlySet<ResourceId> = new Set();
   #taken: ReadonlySet<ResourceId> = new Set();
@@ -101,11 +105,17 @@ export class StandInHolder {
   }
 
   #canForward(config: ClusterConfig): boolean {
+    if (bootNow() > (this.#hasRules.get(config)?.retryAt ?? Infinity)) {
+      this.#hasRules.delete(config);
+    }
     return getOrInsertComputed(this.#hasRules, config, () => {
-      const result = { value: false };
+      const result = { value: false, retryAt: Infinity };
       const vips = [...standInResourcesOf(config).keys()].flatMap((id) => this.#vipsOf(id));
       const samples = new Map(vips.map((vip) => [vip.version, vip]));
-      void tryRules([...samples.values()]).then((problem) => result.value = problem === null);
+      void tryRules([...samples.values()]).then((problem) => {
+        result.value = problem === null;
+        if (problem !== null) result.retryAt = bootNow() + RETRY;
+      });
       return result;
     }).value;
   }

@@ -373,6 +373,7 @@ export class Outbox {
       isolated: this.membership.isolation.isIsolated,
       ...ownState.missingReports?.length ? { missingReports: ownState.missingReports } : {},
       ...proxyFor.length > 0 && { proxyFor },
+      ...ownState.spares?.length ? { spares: ownState.spares } : {},
       ...ownState.lacksRevision && { lacksRevision: true },
       release: this.codec.release,
     };

@@ -10,14 +10,18 @@ import {
 } from "../../executor/mod.ts";
 import { lastHeartbeatOfAlivePeer, type Membership } from "../../membership/mod.ts";
 import type { ActiveConfig } from "../../reconfiguration/mod.ts";
+import type { FullHeartbeatMessage } from "../../wire/mod.ts";
 import { getOrInsertComputed } from "../../../base/mod.ts";
 import {
   type ClusterConfig,
   digestListsOverlap,
   type ResourceId,
   resourcesNeedingProof,
+  runsEverywhere,
   safetyPolicyOf,
   statelessResourcesOf,
+  unitsOf,
+  unitsTiedTo,
 } from "../../../model/mod.ts";
 
 /**
@@ -54,13 +58,45 @@ export function resourcesThatPeerAwaits(
   { config, configDigest }: Pick<ActiveConfig, "config" | "configDigest">,
 ): ReadonlySet<ResourceId> {
   const { allowsSurvivor, distrustsUnheard, fences } = safetyPolicyOf(config);
-  const waits = allowsSurvivor && distrustsUnheard && !fences && membership.names.every((name) => {
-    const heartbeat = lastHeartbeatOfAlivePeer(membership.peer(name));
-    return heartbeat !== null && digestListsOverlap(heartbeat.configDigest, configDigest);
-  });
-  const awaited = waits ? resourcesNeedingProof(config) : new Set<ResourceId>();
-  return awaited.size === 0 ? awaited : awaited.union(dependenciesOf(awaited, config));
+  const heartbeat = heartbeatOfEqualPeer(membership, configDigest);
+  if (!allowsSurvivor || fences || heartbeat === null) return new Set();
+  const awaited = distrustsUnheard ? resourcesNeedingProof(config) : new Set<ResourceId>();
+  return withDependencies(awaited, config).union(
+    resourcesThatPeerSpares(membership, { config, configDigest }),
+  );
 }
+
+/** The resources that the peer leaves here because they answer it (`safeguards/service_hold.ts`). */
+export function resourcesThatPeerSpares(
+  membership: Membership,
+  { config, configDigest }: Pick<ActiveConfig, "config" | "configDigest">,
+): ReadonlySet<ResourceId> {
+  const spares = heartbeatOfEqualPeer(membership, configDigest)?.spares;
+  if (spares === undefined) return new Set();
+  // A service may need a clone without an order, and the peer has its own instance.
+  const clones = unitsOf(config).filter((unit) => runsEverywhere(unit, config));
+  const units = [...unitsTiedTo(spares, config), ...clones];
+  return withDependencies(
+    new Set(units.flatMap(({ members }) => members.map(({ id }) => id))),
+    config,
+  );
+}
+
+/** The last heartbeat of a pair's other node, if it is alive and has this configuration. */
+function heartbeatOfEqualPeer(
+  membership: Membership,
+  configDigest: ActiveConfig["configDigest"],
+): FullHeartbeatMessage | null {
+  const [name] = membership.names;
+  const heartbeat = name === undefined ? null : lastHeartbeatOfAlivePeer(membership.peer(name));
+  return heartbeat && digestListsOverlap(heartbeat.configDigest, configDigest) ? heartbeat : null;
+}
+
+const withDependencies = (
+  resources: ReadonlySet<ResourceId>,
+  config: ClusterConfig,
+): ReadonlySet<ResourceId> =>
+  resources.size === 0 ? resources : resources.union(dependenciesOf(resources, config));
 
 const LEASE_FREE = new WeakMap<ClusterConfig, ReadonlySet<ResourceId>>();
 

@@ -1,5 +1,6 @@
 /**
- * Delays a takeover from a peer that has never sent a heartbeat, if a virtual IP answers a ping.
+ * Delays a takeover from a peer that has never sent a heartbeat, if a virtual IP answers a ping. It
+ * is needed only if `service_hold.ts` cannot protect every resource, and reports both holds.
  *
  * In a two-node cluster without fencing, a starting node waits for its peer for the time
  * `initdead`. It then assumes that the peer runs nothing (`node_states.ts`). That is wrong if
@@ -20,17 +21,21 @@ import {
   type Millis,
   NEVER,
   type NodeName,
+  type ResourceId,
   safetyPolicyOf,
   singleInstanceResources,
 } from "../../../model/mod.ts";
 import type { Effect } from "../effect.ts";
 import type { NodeEntries } from "../node_entries.ts";
+import type { ServiceHold } from "./service_hold.ts";
 
 export const VIRTUAL_IP_PING_INTERVAL: Millis = 1000;
 
 interface Hold {
   readonly node: NodeName;
   readonly address: string;
+  /** The service that answers. Absent if the address has answered a ping. */
+  readonly service?: ResourceId;
 }
 
 export class AddressHold {
@@ -39,7 +44,11 @@ export class AddressHold {
   #reply: string | null = null;
   #hold: Hold | null = null;
 
-  constructor(private readonly membership: Membership, private readonly entries: NodeEntries) {}
+  constructor(
+    private readonly membership: Membership,
+    private readonly entries: NodeEntries,
+    private readonly services: ServiceHold,
+  ) {}
 
   /**
    * The peer and virtual IP that are delaying a takeover, or null. A takeover is delayed if the
@@ -63,11 +72,21 @@ export class AddressHold {
     if (node === undefined) {
       this.#nextPing = NEVER;
       this.#reply = null;
-      return this.#setHold(null);
+      return this.#setHold(this.#serviceHold(config, now));
     }
     const pings = this.#pingIfDue(node, config, now);
     const address = this.membership.off(node) ? this.#reply : null;
-    return [...this.#setHold(address === null ? null : { node, address }), ...pings];
+    return [
+      ...this.#setHold(address === null ? this.#serviceHold(config, now) : { node, address }),
+      ...pings,
+    ];
+  }
+
+  #serviceHold(config: ClusterConfig, now: Instant): Hold | null {
+    const [[node], first] = [this.membership.names, this.services.held[0]?.[0]];
+    if (node === undefined || first === undefined || !this.membership.off(node)) return null;
+    const isGone = this.entries.endingOf(node, config, now) !== null;
+    return isGone ? null : { node, address: first.endpoint.host, service: first.resource };
   }
 
   /**
@@ -82,7 +101,7 @@ export class AddressHold {
     return this.membership.names.find((node) =>
       this.membership.peer(node).kind === "unseen" && !isWitness(config, node) &&
       this.entries.endingOf(node, config, now) === null &&
-      config.resources.some(({ agent }) => isVirtualIp(agent))
+      config.resources.some(({ agent }) => isVirtualIp(agent)) && !this.services.coversAll(config)
     );
   }
 

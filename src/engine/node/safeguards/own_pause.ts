@@ -15,6 +15,9 @@ import type { Lifecycle } from "../lifecycle.ts";
 import type { PeerReportStore } from "../../coordinator/mod.ts";
 import type { Safeguards } from "./safeguards.ts";
 
+/** After a gap of this part of `deadtime`, the next heartbeat still prevents a takeover. */
+const TIMELY = 0.98;
+
 /**
  * The engine components that keep state about the peers. They must discard that state after a long
  * pause of the daemon.
@@ -50,6 +53,7 @@ export function handleDaemonPause(node: WakeContext, now: Instant): readonly Eve
   const why = `this node stalled for ${Math.round(length)} ms`;
   // Until deadtime, heartbeats prevent a takeover. Later they would disturb one.
   const mute = length >= membership.deadtime;
+  node.lifecycle.keepAddresses(length < TIMELY * membership.deadtime, node.config, now);
   return [{ kind: "paused", length }, ...stopResourcesAndRejoin(why, mute, node, now)];
 }
 

@@ -267,6 +267,7 @@ export class Heartbeat3MemberEngine {
       case "arbiterAnswered":
       case "pingAnswered":
       case "virtualIpAnswered":
+      case "serviceAnswered":
       case "externalChecks":
       case "standInOffers":
       case "databases":
