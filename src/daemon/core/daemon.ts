@@ -404,7 +404,7 @@ export class Daemon {
         if (engine instanceof Node) this.#nodeHistory.noteNews(engine.news);
       },
       ping: () => this.#services.pings.askAll(),
-      checkServices: (services) => this.#services.peerServices.ask(services),
+      checkServices: (services) => this.#services.peerServices.ask(services, this.#drainer),
       pingVirtualIps: (resources) => this.#services.virtualIpPings.ask(resources),
       verifyReadiness: (resources, isRequested) =>
         void this.#services.readiness.verify(resources, isRequested),

@@ -196,6 +196,11 @@ export class Drainer {
     if (this.#shields.delete(id)) void this.#sync();
   }
 
+  /** The addresses of the resource that this node has parked for a drain. */
+  parked(id: ResourceId): readonly VipParams[] {
+    return this.#leaving.get(id)?.vips ?? [];
+  }
+
   isStandingIn(id: ResourceId): boolean {
     return this.#shields.get(id)?.isStandIn ?? false;
   }

@@ -48,10 +48,13 @@ export class HangRecovery {
   /** Takes in new evidence. Returns true, once, if the resources must be given up. */
   settle(hasLease: boolean, now: Instant): boolean {
     if (this.#until === null) return false;
-    const isOutlived = this.membership.names.some((name) => {
+    const survivors = this.membership.names.flatMap((name) => {
       const peer = this.membership.peer(name);
-      return peer.kind === "alive" && peer.generation === this.heard[name]?.generation;
+      return peer.kind === "alive" && peer.generation === this.heard[name]?.generation ? peer : [];
     });
+    // Only a heartbeat lists the resources that the peer has left here.
+    const isOutlived = survivors.some(({ keepalive }) => keepalive !== null);
+    if (survivors.length > 0 && !isOutlived && now < this.#until) return false;
     if (isOutlived || hasLease || now >= this.#until) this.#until = null;
     return isOutlived;
   }

@@ -19,19 +19,18 @@ import {
   type ClusterConfig,
   type Event,
   type Instant,
-  instantAfter,
   millisBetween,
   mustStopWithoutQuorum,
   type NodeName,
   type ResourceId,
   safetyPolicyOf,
-  standInResourcesOf,
   type Unit,
 } from "../../model/mod.ts";
 import type { ActiveConfig } from "../reconfiguration/mod.ts";
 import type { SenderLifecyclePhase } from "../wire/mod.ts";
 import type { Effect } from "./effect.ts";
 import type { HangRecovery } from "./hang_recovery.ts";
+import { type PauseRecovery, stopAfterGap } from "./pause_recovery.ts";
 import type { Interruptions } from "./resources/interruptions.ts";
 import type { LeaseExemption } from "./resources/lease_exemption.ts";
 import {
@@ -78,8 +77,6 @@ export class Lifecycle {
   #awaitsPeersSince: Instant | null = null;
   #hadLease = false;
   #panic: string | null = null;
-  /** See `keepAddresses`. */
-  #keepsAddressesUntil: Instant | null = null;
 
   constructor(
     private readonly membership: Membership,
@@ -90,6 +87,7 @@ export class Lifecycle {
     private readonly progress: ShutdownStallDetector,
     private readonly interruptions: Interruptions,
     private readonly hang: HangRecovery,
+    readonly pause: PauseRecovery,
   ) {}
 
   get deadline(): Instant {
@@ -168,15 +166,6 @@ export class Lifecycle {
   }
 
   /**
-   * Gives this node a few heartbeats to regain its lease after a pause, before it stops an address
-   * that allows a stand-in. That address may overlap anyway, and a stop would cut its connections.
-   */
-  keepAddresses(isInTime: boolean, { keepalive, watchdog }: ClusterConfig, now: Instant): void {
-    const keeps = isInTime && watchdog === null;
-    this.#keepsAddressesUntil = keeps ? instantAfter(now, 3 * keepalive) : null;
-  }
-
-  /**
    * Stops the resources that have kept running since before this node was fenced. Unfencing would
    * otherwise give them access to the storage again.
    */
@@ -192,12 +181,12 @@ export class Lifecycle {
 
   settle(active: ActiveConfig, now: Instant): readonly Event[] {
     const { config } = active;
-    if (now >= (this.#keepsAddressesUntil ?? now)) this.#keepsAddressesUntil = null;
     if (this.#awaitsPeersSince !== null) this.exemption.updateForShutdown(config);
     else this.exemption.update(config, this.mayRun(config, now));
     this.#probeIfLeaseEnded(config, now);
     const events = [
       ...this.#stopAfterHang(active, now),
+      ...this.#stopAfterPause(active, now),
       ...this.#stopIfLeaseExpired(active, now),
     ];
     if (this.#localStop !== null) events.push(...this.#continueLocalStop(config, now));
@@ -241,13 +230,27 @@ export class Lifecycle {
     const mayAdopt = safetyPolicyOf(config).ignoresQuorum
       ? this.membership.hasQuorumLease(now)
       : this.hasLeaseOrNeedsNone(config, now);
-    if (!this.hang.settle(mayAdopt, now)) return [];
-    const needsNoLease = this.#keptWithoutLease(config);
+    return this.hang.settle(mayAdopt, now)
+      ? this.#stopUnspared("this node's daemon hung for longer than deadtime", false, active, now)
+      : [];
+  }
+
+  #stopAfterPause(active: ActiveConfig, now: Instant): readonly Event[] {
+    const gap = this.pause.settle(now);
+    if (gap === null) return [];
+    const { why, mute } = stopAfterGap(gap, this.membership.deadtime);
+    const events = this.#stopUnspared(why, mute, active, now);
+    if (this.mute) this.membership.resetAfterPause(now);
+    return events;
+  }
+
+  #stopUnspared(why: string, mute: boolean, active: ActiveConfig, now: Instant): readonly Event[] {
+    const needsNoLease = this.#keptWithoutLease(active.config);
     const spared = resourcesThatPeerSpares(this.membership, active);
     const keeps: ResourcePredicate = (id) =>
       needsNoLease(id) || spared.has(resourceIdWithoutInstanceNumber(id));
     if (this.#localStop !== null || this.#resourcesToStop(keeps).length === 0) return [];
-    return this.#interrupt("this node's daemon hung for longer than deadtime", false, keeps, now);
+    return this.#interrupt(why, mute, keeps, now);
   }
 
   /**
@@ -288,7 +291,7 @@ export class Lifecycle {
     const free = leaseFreeResources(config);
     return (id) =>
       free.has(id) || this.exemption.covers(id) ||
-      (this.#keepsAddressesUntil !== null && standInResourcesOf(config).has(id));
+      this.pause.keeps(id, config);
   }
 
   /**
@@ -373,7 +376,7 @@ export class Lifecycle {
    */
   #isStartupComplete(config: ClusterConfig, now: Instant): boolean {
     const { membership } = this;
-    if (membership.waitsFor.length > 0) return false;
+    if (membership.waitsFor.length > 0 || this.pause.awaitsPeer) return false;
     const isAliveOrOff = (name: NodeName) =>
       membership.off(name) || membership.peer(name).kind === "alive";
     const trustsOff = !this.#hasStartedOver || membership.listening(now) >= 3 * config.keepalive;

@@ -781,6 +781,7 @@ export class Node {
       self,
       generation: this.#generation,
       phase: lifecycle.phase,
+      withholdsReport: lifecycle.pause.awaitsPeer,
       succeeds: this.#succeeds,
       lent: safeguards.lend(config, now),
       ...change.heartbeatFields,

@@ -13,6 +13,7 @@ import { Membership, PeerVersions } from "../membership/mod.ts";
 import { WallClock } from "../../model/mod.ts";
 import { ConfigActivationStateMachine, ConfigTransactions } from "../reconfiguration/mod.ts";
 import { MessageCodec } from "../wire/mod.ts";
+import { PauseRecovery } from "./pause_recovery.ts";
 import { AddressHold } from "./safeguards/address_hold.ts";
 import { ServiceHold } from "./safeguards/service_hold.ts";
 import { StandInWatch } from "./safeguards/stand_in_watch.ts";
@@ -116,6 +117,7 @@ export function createNodeParts(init: NodeEngineOptions) {
       shutdown,
       new Interruptions(executor, membership, reports),
       new HangRecovery(membership, init.hangTimeout, lease?.heard ?? {}, config, now),
+      new PauseRecovery(self, membership, executor),
     ),
     links: new LocalLinkStateTracker(self, config.links),
     manualControl: new ManualControl(self, executor, reports, runtimeSettings),

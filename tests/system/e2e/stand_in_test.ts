@@ -176,3 +176,17 @@ scenario(
     assert(!Deno.readTextFileSync(n1.logFile).includes("Address conflict"));
   },
 );
+
+scenario("a deaf node that drains leaves the address on its peer", { needs }, async (lab) => {
+  const client = await start(lab, "5s", `check = { http = "http://${SERVICE_ADDRESS}/" }`);
+  const [n1, n2] = [lab.node(1), lab.node(2)];
+  assertEquals(await client.ask("before"), "n1");
+  await hb(n1, "move", GROUP_NAME, "n2");
+  assertEquals(await client.ask("during"), "n2");
+  await n1.shell(`nft 'add table inet test
+    add chain inet test input { type filter hook input priority 0; }
+    add rule inet test input meta l4proto udp drop'`);
+  await eventually(async () => (await eventKindsOf(n1)).includes("peerDead"));
+  await sleepMillis(WATCH);
+  assertEquals([await holds(n1), await client.ask("during")], [false, "n2"]);
+});

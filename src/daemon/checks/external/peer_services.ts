@@ -1,8 +1,15 @@
 /** Runs the checks of `engine/node/safeguards/service_hold.ts`, one at a time for each service. */
-import type { ServiceToHealthCheckViaVip } from "../../../config/mod.ts";
+import type { ServiceToHealthCheckViaVip as Service } from "../../../config/mod.ts";
+import { formatIp } from "../../../host/net/ip.ts";
 import type { ResourceId } from "../../../model/mod.ts";
+import { interfaceOf } from "../../vip/drain_host.ts";
+import type { Drainer } from "../../vip/drainer.ts";
+import type { DuplicateAddressProbeTiming } from "../../vip/packet_socket.ts";
+import { answersOn } from "../../vip/stand_in/silence.ts";
 import { isLocalAddress } from "../probe/local_check.ts";
 import { runHealthCheckOnce } from "../probe/run_check.ts";
+
+const PROBES: DuplicateAddressProbeTiming = { probes: 2, wait: 50 };
 
 export class PeerServices {
   readonly #running = new Set<ResourceId>();
@@ -10,20 +17,34 @@ export class PeerServices {
 
   constructor(private readonly onAnswer: (service: ResourceId) => void) {}
 
-  ask(services: readonly ServiceToHealthCheckViaVip[]): void {
-    for (const service of services) void this.#check(service);
+  ask(services: readonly Service[], drainer: Pick<Drainer, "parked">): void {
+    for (const service of services.filter(({ resource }) => !this.#running.has(resource))) {
+      this.#running.add(service.resource);
+      void this.#answers(service, drainer)
+        .then((answers) => answers && this.onAnswer(service.resource))
+        .finally(() => this.#running.delete(service.resource));
+    }
   }
 
   close(): void {
     this.#closed.abort();
   }
 
-  async #check({ resource, check, endpoint }: ServiceToHealthCheckViaVip): Promise<void> {
-    if (this.#running.has(resource) || isLocalAddress(endpoint.host)) return;
-    this.#running.add(resource);
-    const { verdict } = await runHealthCheckOnce(check, { signal: this.#closed.signal });
-    this.#running.delete(resource);
+  async #answers(
+    { vip, check, endpoint }: Service,
+    drainer: Pick<Drainer, "parked">,
+  ): Promise<boolean> {
+    const { signal } = this.#closed;
+    // A request for a parked address would stay on this host, so only the peer's kernel is asked.
+    const [parked] = drainer.parked(vip);
+    const place = parked && interfaceOf(parked);
+    if (parked && place) {
+      const own = new Set([formatIp(parked.address)]);
+      return await answersOn(place, parked.address, PROBES, own, signal) === true;
+    }
+    if (isLocalAddress(endpoint.host)) return false;
+    const { verdict } = await runHealthCheckOnce(check, { signal });
     // A stand-in may have begun meanwhile, so that this host has answered itself.
-    if (verdict === "passed" && !isLocalAddress(endpoint.host)) this.onAnswer(resource);
+    return verdict === "passed" && !isLocalAddress(endpoint.host);
   }
 }

@@ -27,26 +27,31 @@ export async function isHostSilent(
   virtualIps: ReadonlySet<string>,
 ): Promise<boolean> {
   const done = new AbortController();
-  /** Null if the address cannot be probed. */
-  const answers = async (
-    target: IpAddress,
-    timing: DuplicateAddressProbeTiming,
-    signal: AbortSignal,
-  ): Promise<boolean | null> => {
-    const { index, mac } = place;
-    // A probe without a sender would fail the duplicate address detection of a returning host.
-    const own = sameFamily(place, target).find(({ address, prefix }) =>
-      !virtualIps.has(formatIp(address)) && haveSameNetworkPrefix(target, address, prefix)
-    )?.address;
-    if (mac === null || own === undefined) return null;
-    const probe = buildProbe(target, index, mac, own);
-    const reply = await probeForDuplicateAddress(probe, () => true, timing, signal);
-    return reply.ok ? reply.value !== null : null;
-  };
   await Promise.all(neighbours.map(async (neighbour) => {
-    for (const timing of NEIGHBOUR) if (await answers(neighbour, timing, done.signal)) done.abort();
+    for (const timing of NEIGHBOUR) {
+      if (await answersOn(place, neighbour, timing, virtualIps, done.signal)) done.abort();
+    }
   }));
-  return done.signal.aborted && await answers(hop, PEER, new AbortController().signal) === false;
+  return done.signal.aborted && await answersOn(place, hop, PEER, virtualIps) === false;
+}
+
+/** Whether another host has the address. Null if it cannot be probed. */
+export async function answersOn(
+  place: NetworkInterface,
+  target: IpAddress,
+  timing: DuplicateAddressProbeTiming,
+  virtualIps: ReadonlySet<string>,
+  signal: AbortSignal = new AbortController().signal,
+): Promise<boolean | null> {
+  const { index, mac } = place;
+  // A probe without a sender would fail the duplicate address detection of a returning host.
+  const own = sameFamily(place, target).find(({ address, prefix }) =>
+    !virtualIps.has(formatIp(address)) && haveSameNetworkPrefix(target, address, prefix)
+  )?.address;
+  if (mac === null || own === undefined) return null;
+  const probe = buildProbe(target, index, mac, own);
+  const reply = await probeForDuplicateAddress(probe, () => true, timing, signal);
+  return reply.ok ? reply.value !== null : null;
 }
 
 const MAX_NEIGHBOURS = 3;

@@ -25,6 +25,8 @@ export interface PublishedNodeState
   readonly pending: readonly PendingFencing[];
   readonly cutOffFor: Millis | null;
   readonly reported: NonResourceReportFields;
+  /** See `PauseRecovery.awaitsPeer`. */
+  readonly withholdsReport?: boolean;
   readonly follows: RecognizedDcAndEpoch | null;
 }
 

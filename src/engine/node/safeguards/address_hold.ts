@@ -1,6 +1,6 @@
 /**
  * Delays a takeover from a peer that has never sent a heartbeat, if a virtual IP answers a ping. It
- * is needed only if `service_hold.ts` cannot protect every resource, and reports both holds.
+ * also reports the hold of `service_hold.ts`.
  *
  * In a two-node cluster without fencing, a starting node waits for its peer for the time
  * `initdead`. It then assumes that the peer runs nothing (`node_states.ts`). That is wrong if
@@ -101,7 +101,7 @@ export class AddressHold {
     return this.membership.names.find((node) =>
       this.membership.peer(node).kind === "unseen" && !isWitness(config, node) &&
       this.entries.endingOf(node, config, now) === null &&
-      config.resources.some(({ agent }) => isVirtualIp(agent)) && !this.services.coversAll(config)
+      config.resources.some(({ agent }) => isVirtualIp(agent))
     );
   }
 

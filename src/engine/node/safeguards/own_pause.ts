@@ -12,11 +12,9 @@ import {
 } from "../../../model/mod.ts";
 import type { NodeEntries } from "../node_entries.ts";
 import type { Lifecycle } from "../lifecycle.ts";
+import { stopAfterGap } from "../pause_recovery.ts";
 import type { PeerReportStore } from "../../coordinator/mod.ts";
 import type { Safeguards } from "./safeguards.ts";
-
-/** After a gap of this part of `deadtime`, the next heartbeat still prevents a takeover. */
-const TIMELY = 0.98;
 
 /**
  * The engine components that keep state about the peers. They must discard that state after a long
@@ -50,10 +48,8 @@ export function handleDaemonPause(node: WakeContext, now: Instant): readonly Eve
   safeguards.discountPause(late, now);
   const length = unsafeHeartbeatGap(node, now);
   if (length === null) return [];
-  const why = `this node stalled for ${Math.round(length)} ms`;
-  // Until deadtime, heartbeats prevent a takeover. Later they would disturb one.
-  const mute = length >= membership.deadtime;
-  node.lifecycle.keepAddresses(length < TIMELY * membership.deadtime, node.config, now);
+  const { why, mute } = stopAfterGap(length, membership.deadtime);
+  node.lifecycle.pause.begin(length, node.config, now);
   return [{ kind: "paused", length }, ...stopResourcesAndRejoin(why, mute, node, now)];
 }
 

@@ -21,7 +21,6 @@ import {
   earliestInstant,
   type Instant,
   instantAfter,
-  isWitness,
   type Millis,
   NEVER,
   type NodeName,
@@ -58,8 +57,6 @@ export class ServiceHold {
   /** What this node's heartbeats promise. */
   spares: readonly ResourceId[] = [];
   readonly #answeredAt = new Map<ResourceId, Instant>();
-  readonly #services = new WeakMap<ClusterConfig, ServicesByAddress>();
-  readonly #coversAll = new WeakMap<ClusterConfig, boolean>();
   #checkedAt = -Infinity as Instant;
   #changesAt: Instant = NEVER;
 
@@ -81,19 +78,14 @@ export class ServiceHold {
 
   /** The resources that may still run on the peer, although it has timed out. */
   resources(config: ClusterConfig): readonly ResourceId[] {
-    return this.#behind(this.held, config);
-  }
-
-  /** True if every resource that could be taken over is behind a checked address. */
-  coversAll(config: ClusterConfig): boolean {
-    return getOrInsertComputed(this.#coversAll, config, () => {
-      const covered = new Set(this.#behind([...this.#servicesOf(config).values()], config));
-      return singleInstanceResources(config, this.self).isSubsetOf(covered);
-    });
+    if (this.held.length === 0) return [];
+    const single = singleInstanceResources(config, this.self);
+    return unitsTiedTo(this.held.flat().flatMap(idsOf), config)
+      .flatMap(({ members }) => members.map(({ id }) => id)).filter((id) => single.has(id));
   }
 
   settle(config: ClusterConfig, now: Instant): readonly Effect[] {
-    const all = this.#servicesOf(config);
+    const all = holdingServicesOf(config, this.self);
     if (this.#answeredAt.size > 0) this.#expire([...all.values()], config.deadtime, now);
     if (now < this.#nextCheck(config)) return [];
     this.#checkedAt = now;
@@ -127,7 +119,7 @@ export class ServiceHold {
 
   #nextCheck(config: ClusterConfig): Instant {
     const [name] = this.membership.names;
-    if (name === undefined || this.#servicesOf(config).size === 0) return NEVER;
+    if (name === undefined || holdingServicesOf(config, this.self).size === 0) return NEVER;
     const peer = this.membership.peer(name);
     if (this.membership.off(name) && this.held.length === 0) return NEVER;
     const interval = config.deadtime / CHECKS_PER_DEADTIME;
@@ -136,29 +128,22 @@ export class ServiceHold {
       : peer.lastHeartbeatAt + Math.max(interval, OVERDUE * config.keepalive);
     return Math.max(overdueAt, this.#checkedAt + interval) as Instant;
   }
-
-  #behind(services: readonly (readonly Service[])[], config: ClusterConfig): readonly ResourceId[] {
-    if (services.length === 0) return [];
-    const single = singleInstanceResources(config, this.self);
-    return unitsTiedTo(services.flat().flatMap(idsOf), config)
-      .flatMap(({ members }) => members.map(({ id }) => id)).filter((id) => single.has(id));
-  }
-
-  #servicesOf(config: ClusterConfig): ServicesByAddress {
-    return getOrInsertComputed(this.#services, config, () => {
-      const hasRule = safetyPolicyOf(config).hasAddressHold &&
-        !this.membership.names.some((name) => isWitness(config, name));
-      if (!hasRule) return new Map();
-      const [single, tied] = [
-        singleInstanceResources(config, this.self),
-        resourcesNeedingProofByDefault(config),
-      ];
-      const services = servicesToHealthCheckViaVip(config, this.self).filter(({ vip, check }) =>
-        single.has(vip) && !tied.has(vip) && SHOWS_LIFE[checkKindOf(check)]
-      );
-      return new Map([...Map.groupBy(services, ({ vip }) => vip)].slice(0, MAX_ADDRESSES));
-    });
-  }
 }
+
+const SERVICES = new WeakMap<ClusterConfig, ServicesByAddress>();
+
+/** The services whose answer holds back the takeover of their virtual IP. */
+export const holdingServicesOf = (config: ClusterConfig, self: NodeName): ServicesByAddress =>
+  getOrInsertComputed(SERVICES, config, () => {
+    const hasRule = safetyPolicyOf(config).hasAddressHold &&
+      config.nodes.every(({ witness }) => !witness);
+    if (!hasRule) return new Map();
+    const single = singleInstanceResources(config, self);
+    const tied = resourcesNeedingProofByDefault(config);
+    const services = servicesToHealthCheckViaVip(config, self).filter(({ vip, check }) =>
+      single.has(vip) && !tied.has(vip) && SHOWS_LIFE[checkKindOf(check)]
+    );
+    return new Map([...Map.groupBy(services, ({ vip }) => vip)].slice(0, MAX_ADDRESSES));
+  });
 
 const idsOf = ({ vip, resource }: Service): readonly ResourceId[] => [vip, resource];

@@ -25,7 +25,6 @@ function pair(nginx = server(HTTP), shape: Partial<ClusterShape> = {}) {
     ...shape,
     resource: { vip: address("10.0.0.5"), nginx, ...shape.resource },
   });
-  rig.external.virtualIpsAnswer = true;
   return rig;
 }
 
@@ -144,11 +143,42 @@ Deno.test("the successor of a hung daemon keeps a site that its peer has left th
   rig.run(LONG);
 });
 
-Deno.test("a site that stayed with a stalled daemon runs again soon after that resumes", () => {
+Deno.test("a daemon that resumes keeps a site that its peer has left there", () => {
+  for (const time of [1700, 2500, LONG]) {
+    const rig = pair();
+    rig.afterStep = () => assertEquals(placement(rig), [SITE, []], `${time}`);
+    rig.pause(N1);
+    rig.run(time);
+    rig.resume(N1);
+    rig.run(LONG);
+  }
+});
+
+Deno.test("a daemon that resumes promptly stops a site that its peer has taken", () => {
+  for (const isCut of [false, true]) {
+    const rig = pair();
+    rig.pause(N1);
+    rig.run(2 * DEADTIME);
+    rig.external.cutOffFromServices.add(N2);
+    rig.run(2 * DEADTIME);
+    if (isCut) rig.network.cut(N2, N1);
+    rig.resume(N1);
+    rig.run(isCut ? 800 : 200);
+    assertEquals(placement(rig), [[], SITE]);
+    rig.network.heal();
+    rig.run(LONG);
+    assertEquals(rig.reports(N2).filter(({ kind }) => kind === "severalHolders"), []);
+  }
+});
+
+Deno.test("a bad moment of the site causes no takeover from a peer that was never seen", () => {
   const rig = pair();
-  rig.pause(N1);
+  rig.external.virtualIpsAnswer = true;
+  rig.crash(N2);
+  rig.network.cut(N1, N2);
+  rig.network.cut(N2, N1);
+  rig.start(N2);
   rig.run(LONG);
-  rig.resume(N1);
-  rig.run(500);
-  assertEquals(placement(rig).flat(), SITE);
+  rig.external.cutOffFromServices.add(N2);
+  staysPut(rig);
 });
