@@ -376,7 +376,7 @@ export class Lifecycle {
    */
   #isStartupComplete(config: ClusterConfig, now: Instant): boolean {
     const { membership } = this;
-    if (membership.waitsFor.length > 0 || this.pause.awaitsPeer) return false;
+    if (membership.waitsFor.length > 0 || this.pause.isReading) return false;
     const isAliveOrOff = (name: NodeName) =>
       membership.off(name) || membership.peer(name).kind === "alive";
     const trustsOff = !this.#hasStartedOver || membership.listening(now) >= 3 * config.keepalive;

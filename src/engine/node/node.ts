@@ -112,6 +112,7 @@ export class Node {
       membership: () => membership.deadline(),
       "heartbeat requests": () => membership.requests.deadline(),
       interruptions: () => lifecycle.deadline,
+      "pause recovery": () => lifecycle.pause.deadline,
       shutdown: () => this.#shutdown.deadline,
       lifetimes: () => settingExpiry.deadline(this.#now),
       "virtual IP pings": () => this.#parts.addressHold.deadline,
@@ -141,6 +142,12 @@ export class Node {
     this.#now = now;
     this.#fastPath.begin(input, now);
     this.#noticeOwnPause(now);
+    const { isSilent } = this.#parts.lifecycle.pause;
+    const effects = this.#process(input, now);
+    return isSilent ? effects.filter(({ kind }) => kind !== "send") : effects;
+  }
+
+  #process(input: EngineInput, now: Instant): readonly Effect[] {
     this.#handleInput(input, now);
     const onlyForwards = this.#fastPath.hasNoMessage &&
       this.#out.every(({ kind }) => kind === "send" || kind === "transferReceived");
@@ -781,7 +788,6 @@ export class Node {
       self,
       generation: this.#generation,
       phase: lifecycle.phase,
-      withholdsReport: lifecycle.pause.awaitsPeer,
       succeeds: this.#succeeds,
       lent: safeguards.lend(config, now),
       ...change.heartbeatFields,

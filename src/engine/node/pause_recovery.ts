@@ -1,16 +1,19 @@
 /**
  * Delays the stops that follow a long pause of this daemon, if they are likely to be needless.
  *
- * To stop at once would interrupt a service that no peer has taken over. The wait lasts a few
- * heartbeats, and concerns only resources that may overlap:
+ * To stop at once would interrupt a service that no peer has taken over. The wait is short, and
+ * concerns only resources that may overlap:
  * - If the pause ended within `deadtime`, an address that allows a stand-in waits for the lease.
- * - In a pair, the peer's next heartbeat lists what it has left here (`service_hold.ts`).
+ * - In a pair, the heartbeats that wait in the socket list what the peer has left here
+ *   (`service_hold.ts`). A paused host has received none.
  */
 import {
   type ClusterConfig,
+  earliestInstant,
   type Instant,
   instantAfter,
   type Millis,
+  NEVER,
   type NodeName,
   type ResourceId,
   resourcesNeedingProofByDefault,
@@ -21,6 +24,7 @@ import type { Membership } from "../membership/mod.ts";
 import { holdingServicesOf } from "./safeguards/service_hold.ts";
 
 const HEARTBEATS = 3;
+const READING: Millis = 50;
 /** After a gap of this part of `deadtime`, the next heartbeat still prevents a takeover. */
 const TIMELY = 0.98;
 
@@ -31,48 +35,52 @@ export const stopAfterGap = (gap: Millis, deadtime: Millis): { why: string; mute
 });
 
 export class PauseRecovery {
-  #wait: { readonly gap: Millis; readonly since: Instant; readonly until: Instant } | null = null;
-  #awaitsPeer: boolean = false;
+  #gap: Millis = 0;
+  #keepsAddressesUntil: Instant = NEVER;
+  #readsUntil: Instant = NEVER;
 
   constructor(
     private readonly self: NodeName,
-    private readonly membership: Membership,
+    private readonly membership: Pick<Membership, "deadtime">,
     private readonly executor: Pick<Executor, "active">,
   ) {}
 
   /** @param gap the time since this node's last heartbeat. */
   begin(gap: Millis, config: ClusterConfig, now: Instant): void {
-    const active = this.executor.active();
-    const until = instantAfter(now, HEARTBEATS * config.keepalive);
-    this.#wait = config.watchdog === null ? { gap, since: now, until } : null;
-    const services = holdingServicesOf(config, this.self);
-    this.#awaitsPeer = this.#wait !== null && active.some((id) => services.has(id)) &&
-      resourcesNeedingProofByDefault(config)
-        .isDisjointFrom(new Set(active.map(resourceIdWithoutInstanceNumber)));
+    if (config.watchdog !== null) return;
+    // A second pause must not hide that the first one allowed a takeover.
+    this.#gap = this.isReading ? this.#gap + gap : gap;
+    const isTimely = this.#gap < TIMELY * this.membership.deadtime;
+    this.#keepsAddressesUntil = isTimely ? instantAfter(now, HEARTBEATS * config.keepalive) : NEVER;
+    const active = new Set(this.executor.active().map(resourceIdWithoutInstanceNumber));
+    const mayBeSpared = !active.isDisjointFrom(holdingServicesOf(config, this.self)) &&
+      active.isDisjointFrom(resourcesNeedingProofByDefault(config));
+    if (mayBeSpared) this.#readsUntil = instantAfter(now, READING);
   }
 
-  /** While true, this node must neither join nor report, or the DC could see two copies. */
-  get awaitsPeer(): boolean {
-    return this.#awaitsPeer;
+  get deadline(): Instant {
+    return earliestInstant(this.#readsUntil, this.#keepsAddressesUntil);
+  }
+
+  /** True while this node reads the waiting heartbeats. It must not join meanwhile. */
+  get isReading(): boolean {
+    return this.#readsUntil !== NEVER;
+  }
+
+  get isSilent(): boolean {
+    return this.isReading && stopAfterGap(this.#gap, this.membership.deadtime).mute;
   }
 
   keeps(id: ResourceId, config: ClusterConfig): boolean {
-    const isTimely = this.#wait !== null && this.#wait.gap < TIMELY * this.membership.deadtime;
-    return this.#awaitsPeer || (isTimely && standInResourcesOf(config).has(id));
+    return this.isReading ||
+      (this.#keepsAddressesUntil !== NEVER && standInResourcesOf(config).has(id));
   }
 
-  /** Returns the length of the pause, once, when the wait for the peer has ended. */
+  /** Returns the length of the pause, once, when the reading has ended. */
   settle(now: Instant): Millis | null {
-    if (this.#wait === null) return null;
-    const { gap, since, until } = this.#wait;
-    if (now >= until) this.#wait = null;
-    // An older heartbeat may have waited in the socket.
-    const hasAnswered = this.membership.names.some((name) => {
-      const peer = this.membership.peer(name);
-      return peer.kind === "alive" && peer.keepalive !== null && (peer.echoedSentAt ?? 0) >= since;
-    });
-    const ends = this.#awaitsPeer && (hasAnswered || now >= until);
-    if (ends) this.#awaitsPeer = false;
-    return ends ? gap : null;
+    if (now >= this.#keepsAddressesUntil) this.#keepsAddressesUntil = NEVER;
+    if (now < this.#readsUntil) return null;
+    this.#readsUntil = NEVER;
+    return this.#gap;
   }
 }

@@ -42,6 +42,7 @@ export async function answersOn(
   timing: DuplicateAddressProbeTiming,
   virtualIps: ReadonlySet<string>,
   signal: AbortSignal = new AbortController().signal,
+  counts: (mac: string) => boolean = () => true,
 ): Promise<boolean | null> {
   const { index, mac } = place;
   // A probe without a sender would fail the duplicate address detection of a returning host.
@@ -50,7 +51,7 @@ export async function answersOn(
   )?.address;
   if (mac === null || own === undefined) return null;
   const probe = buildProbe(target, index, mac, own);
-  const reply = await probeForDuplicateAddress(probe, () => true, timing, signal);
+  const reply = await probeForDuplicateAddress(probe, counts, timing, signal);
   return reply.ok ? reply.value !== null : null;
 }
 

@@ -265,7 +265,6 @@ export class Outbox {
     to: NodeName | null,
     now: Instant,
   ): readonly Effect[] {
-    if (ownState.withholdsReport) return [];
     const { self: node, generation, configDigest, follows, cutOffFor, blocked, pending } = ownState;
     const { resources, gone } = this.executor.changesSince(base === 0 ? 0 : executor, now);
     const { version } = this;

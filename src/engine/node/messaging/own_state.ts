@@ -25,8 +25,6 @@ export interface PublishedNodeState
   readonly pending: readonly PendingFencing[];
   readonly cutOffFor: Millis | null;
   readonly reported: NonResourceReportFields;
-  /** See `PauseRecovery.awaitsPeer`. */
-  readonly withholdsReport?: boolean;
   readonly follows: RecognizedDcAndEpoch | null;
 }
 

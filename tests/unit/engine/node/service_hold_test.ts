@@ -182,3 +182,15 @@ Deno.test("a bad moment of the site causes no takeover from a peer that was neve
   rig.external.cutOffFromServices.add(N2);
   staysPut(rig);
 });
+
+Deno.test("a host that returns during its takeover sends nothing until it has stopped", () => {
+  const rig = pair();
+  rig.host(N1).duration = ({ action }) => action === "stop" ? 2000 : 10;
+  rig.external.cutOffFromServices.add(N2);
+  rig.pause(N1);
+  rig.run(DEADTIME + 50);
+  rig.steps.length = 0;
+  rig.resume(N1);
+  rig.run(1000);
+  assertEquals([rig.effects(N1, "send").length, running(rig, N2)], [0, SITE]);
+});
