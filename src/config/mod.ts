@@ -165,7 +165,11 @@ export {
   replaceResourcesInConstraints,
 } from "./change/clones.ts";
 export { ipAddressesAddedByResource } from "./check/addresses.ts";
-export { servicesToHealthCheckViaVip, type ServiceToHealthCheckViaVip } from "./external_checks.ts";
+export {
+  holdingServicesOf,
+  servicesToHealthCheckViaVip,
+  type ServiceToHealthCheckViaVip,
+} from "./external_checks.ts";
 export {
   buildFirewallCmdArgv,
   firewallCmdPortArguments,

@@ -7,6 +7,7 @@
  * - In a pair, the heartbeats that wait in the socket list what the peer has left here
  *   (`service_hold.ts`). A paused host has received none.
  */
+import { holdingServicesOf } from "../../config/mod.ts";
 import {
   type ClusterConfig,
   earliestInstant,
@@ -21,7 +22,6 @@ import {
 } from "../../model/mod.ts";
 import { type Executor, resourceIdWithoutInstanceNumber } from "../executor/mod.ts";
 import type { Membership } from "../membership/mod.ts";
-import { holdingServicesOf } from "./safeguards/service_hold.ts";
 
 const HEARTBEATS = 3;
 const READING: Millis = 50;

@@ -179,7 +179,7 @@ scenario(
 
 scenario("a deaf node that drains leaves the address on its peer", { needs }, async (lab) => {
   const client = await start(lab, "5s", `check = { http = "http://${SERVICE_ADDRESS}/" }`);
-  const [n1, n2] = [lab.node(1), lab.node(2)];
+  const n1 = lab.node(1);
   assertEquals(await client.ask("before"), "n1");
   await hb(n1, "move", GROUP_NAME, "n2");
   assertEquals(await client.ask("during"), "n2");

@@ -9,14 +9,11 @@
  * taken over for `deadtime`. For a lease, this node's heartbeats list them in `spares`, so a peer
  * that receives those keeps the resources, and still stops them before a takeover.
  */
-import { getOrInsertComputed } from "../../../base/mod.ts";
 import {
-  servicesToHealthCheckViaVip,
+  holdingServicesOf,
   type ServiceToHealthCheckViaVip as Service,
 } from "../../../config/mod.ts";
 import {
-  type CHECK_KINDS,
-  checkKindOf,
   type ClusterConfig,
   earliestInstant,
   type Instant,
@@ -25,8 +22,6 @@ import {
   NEVER,
   type NodeName,
   type ResourceId,
-  resourcesNeedingProofByDefault,
-  safetyPolicyOf,
   singleInstanceResources,
   unitsTiedTo,
 } from "../../../model/mod.ts";
@@ -35,21 +30,9 @@ import { LEASE_FRACTION, type Membership } from "../../membership/mod.ts";
 import type { Effect } from "../effect.ts";
 import type { NodeEntries } from "../node_entries.ts";
 
-/** The kernel of a frozen host still accepts a TCP connection. */
-const SHOWS_LIFE: Readonly<Record<typeof CHECK_KINDS[number], boolean>> = {
-  http: true,
-  dns: true,
-  smtp: true,
-  tcp: false,
-  command: false,
-};
-/** The checks also run during every failover, which they must not slow. */
-const MAX_ADDRESSES = 64;
 const CHECKS_PER_DEADTIME = 5;
 /** In keepalive intervals. */
 const OVERDUE = 1.5;
-
-type ServicesByAddress = ReadonlyMap<ResourceId, readonly Service[]>;
 
 export class ServiceHold {
   /** The virtual IPs that are not taken over, each with its services. */
@@ -129,21 +112,5 @@ export class ServiceHold {
     return Math.max(overdueAt, this.#checkedAt + interval) as Instant;
   }
 }
-
-const SERVICES = new WeakMap<ClusterConfig, ServicesByAddress>();
-
-/** The services whose answer holds back the takeover of their virtual IP. */
-export const holdingServicesOf = (config: ClusterConfig, self: NodeName): ServicesByAddress =>
-  getOrInsertComputed(SERVICES, config, () => {
-    const hasRule = safetyPolicyOf(config).hasAddressHold &&
-      config.nodes.every(({ witness }) => !witness);
-    if (!hasRule) return new Map();
-    const single = singleInstanceResources(config, self);
-    const tied = resourcesNeedingProofByDefault(config);
-    const services = servicesToHealthCheckViaVip(config, self).filter(({ vip, check }) =>
-      single.has(vip) && !tied.has(vip) && SHOWS_LIFE[checkKindOf(check)]
-    );
-    return new Map([...Map.groupBy(services, ({ vip }) => vip)].slice(0, MAX_ADDRESSES));
-  });
 
 const idsOf = ({ vip, resource }: Service): readonly ResourceId[] => [vip, resource];
