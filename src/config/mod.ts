@@ -100,6 +100,7 @@ export {
   type FailureScenarioKind,
   type Guarantee,
   guaranteesOf,
+  guaranteesOfWaiting,
   splitBrainRisksOf,
   summarizeGuarantee,
 } from "./guarantees/guarantees.ts";

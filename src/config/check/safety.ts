@@ -5,13 +5,11 @@
 import {
   type ClusterConfig,
   formatMillis,
+  hasTakeoverWithoutProof,
   isFencingEnabled,
   maxWatchdogResetDelay,
   resourcesNeedingProof,
   resourcesWithoutFailover,
-  runsEverywhere,
-  type Unit,
-  unitsOf,
   unprotectedRemedy,
   usesSbdFenceAgent,
 } from "../../model/mod.ts";
@@ -56,9 +54,7 @@ const splitBrain: SafetyCheck = (checking, config, properties) => {
   const path = checking.firstSetPath("cluster", "no_quorum");
   if (twoNodes) {
     const waiting = properties.proof === null ? new Set() : resourcesNeedingProof(config);
-    const isExposed = (unit: Unit): boolean =>
-      !runsEverywhere(unit, config) && unit.members.some(({ id }) => !waiting.has(id));
-    if (waiting.size > 0 && !unitsOf(config).some(isExposed)) return;
+    if (waiting.size > 0 && !hasTakeoverWithoutProof(config)) return;
     checking.warning(
       path,
       "Two nodes without fencing: a network partition causes a split brain, in which both " +

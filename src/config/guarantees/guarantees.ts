@@ -7,6 +7,7 @@ import {
   type ClusterConfig,
   formatMillis,
   hasStorageOnlyFencingLevel,
+  hasTakeoverWithoutProof,
   type Millis,
   MIN_DEADTIME_FOR_PING_ISOLATION,
   powerFenceDevicesOf,
@@ -42,7 +43,7 @@ export const FAILURE_SCENARIO_KINDS = Object.keys(
 
 /**
  * A guarantee of how many nodes run a resource at the same time, during and after a fault. It
- * applies to resources that are not clones. If some wait for proof, it applies to those.
+ * applies to resources that are not clones.
  */
 interface ActiveNodeBounds {
   readonly atMostOne: boolean;
@@ -71,10 +72,31 @@ export type Guarantee = ActiveNodeBounds & { readonly fault: FailureScenarioKind
 
 /**
  * Returns a guarantee for each fault that applies to this cluster, in the order of
- * `FAILURE_SCENARIO_KINDS`.
+ * `FAILURE_SCENARIO_KINDS`. It is that of the weakest resource.
  */
 export function guaranteesOf(config: ClusterConfig): readonly Guarantee[] {
   const properties = safetyPropertiesOf(config);
+  const waiting = guaranteesOfWaiting(config, properties);
+  if (properties.proof === null || !hasTakeoverWithoutProof(config)) return waiting;
+  const overlapping = guaranteesOfWaiting(config, { ...properties, proof: null });
+  return waiting.map((row, at) => weakerOf(row, overlapping[at] ?? row));
+}
+
+function weakerOf(waiting: Guarantee, overlapping: Guarantee): Guarantee {
+  if (overlapping.atMostOne || !waiting.atMostOne) return waiting;
+  return {
+    ...overlapping,
+    atLeastOne: waiting.atLeastOne && overlapping.atLeastOne,
+    because: `${overlapping.because}, for the resources that may overlap; ${waiting.because}`,
+    strengthen: [...new Set([...overlapping.strengthen, ...waiting.strengthen])],
+  };
+}
+
+/** The guarantees of the resources that wait for proof, or of all if none does. */
+export function guaranteesOfWaiting(
+  config: ClusterConfig,
+  properties: ConfigSafetyProperties = safetyPropertiesOf(config),
+): readonly Guarantee[] {
   const hasArbiter = properties.arbiter && config.heartbeat === null;
   const ofHeartbeat = config.heartbeat && heartbeat3Guarantees(config.deadtime);
   return FAILURE_SCENARIO_KINDS.filter((fault) => fault !== "arbiterLost" || hasArbiter)

@@ -66,6 +66,13 @@ export const resourcesNeedingProof = (config: ClusterConfig): ReadonlySet<Resour
     return new Set(units.flatMap(({ members }) => members.map(({ id }) => id)));
   });
 
+/** True if a timeout alone lets some resource move, although others may wait for proof. */
+export const hasTakeoverWithoutProof = (config: ClusterConfig): boolean =>
+  unitsOf(config).some((unit) =>
+    !runsEverywhere(unit, config) &&
+    unit.members.some(({ id }) => !resourcesNeedingProof(config).has(id))
+  );
+
 /** True if a node that is lost, or has not been seen, holds back some takeover until it is off. */
 export const needsStopProof = (config: ClusterConfig): boolean =>
   safetyPolicyOf(config).fences || resourcesNeedingProof(config).size > 0;

@@ -15,7 +15,10 @@ import type {
   RawAgentRunResult,
   ResourceAgentOperation,
 } from "../../../src/engine/executor/mod.ts";
-import { type FailureScenarioKind as TableFault, guaranteesOf } from "../../../src/config/mod.ts";
+import {
+  type FailureScenarioKind as TableFault,
+  guaranteesOfWaiting,
+} from "../../../src/config/mod.ts";
 import { isTwoNodeCluster } from "../../../src/engine/membership/mod.ts";
 import type { ClusterConfig, Millis, NodeName, ResourceId } from "../../../src/model/mod.ts";
 import type { Effect } from "../../../src/engine/node/mod.ts";
@@ -45,7 +48,7 @@ const GRACE_PERIOD: Millis = 4 * DEADTIME;
 const POLL: Millis = 500;
 
 export const isCoveredByGuarantee = (config: ClusterConfig, fault: TableFault): boolean =>
-  guaranteesOf(config).some((row) => row.fault === fault && row.atMostOne);
+  guaranteesOfWaiting(config).some((row) => row.fault === fault && row.atMostOne);
 
 export class SequenceChecker {
   readonly #harm: HarmChecker;

@@ -230,7 +230,7 @@ export interface ScheduledFault {
 }
 
 /**
- * Returns the fault categories under which hb's table of guarantees (`guaranteesOf`) lists this
+ * Returns the fault categories under which hb's table of guarantees (`guaranteesOfWaiting`) lists this
  * fault. A daemon stall counts as a hang only if it can exceed a quarter of `deadtime`.
  */
 export function guaranteeRowsOf(

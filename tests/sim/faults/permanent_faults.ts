@@ -4,7 +4,7 @@
  */
 import { isTwoNodeCluster } from "../../../src/engine/membership/mod.ts";
 import type { ClusterConfig, Millis, NodeName } from "../../../src/model/mod.ts";
-import { guaranteesOf } from "../../../src/config/mod.ts";
+import { guaranteesOfWaiting } from "../../../src/config/mod.ts";
 import type { SimulatedCluster } from "../cluster/cluster.ts";
 import { formatPaths, isBidirectional, type NetworkPath } from "./fault.ts";
 
@@ -90,7 +90,7 @@ export function guaranteesUnder(
 ): { readonly atMostOne: boolean; readonly atLeastOne: boolean } {
   const cut = isBidirectional(ways) ? "cut" : "oneWayCut";
   const kinds = ways.length === 0 ? ["crash"] : ["crash", cut, ...boots ? ["powerUp"] : []];
-  const kept = guaranteesOf(config).filter(({ fault }) => kinds.includes(fault));
+  const kept = guaranteesOfWaiting(config).filter(({ fault }) => kinds.includes(fault));
   return {
     atMostOne: kept.every(({ atMostOne }) => atMostOne),
     atLeastOne: kept.every(({ atLeastOne }) => atLeastOne),

@@ -5,7 +5,7 @@
 import { totalVotesOf } from "../../../src/engine/membership/mod.ts";
 import {
   type FailureScenarioKind as PromisedFault,
-  guaranteesOf,
+  guaranteesOfWaiting,
 } from "../../../src/config/mod.ts";
 import { Random } from "../../../src/base/mod.ts";
 import { asNodeName, type ClusterConfig, type NodeName } from "../../../src/model/mod.ts";
@@ -114,8 +114,10 @@ class Rollout {
     this.#names = config.nodes.map(({ name }) => name);
     const careful = random.chance(0.85);
     const kept = new Set<PromisedFault | "unpromised">(
-      guaranteesOf(config).map(({ fault }) => fault).filter((fault) =>
-        files.every((file) => guaranteesOf(file).find((one) => one.fault === fault)?.atMostOne)
+      guaranteesOfWaiting(config).map(({ fault }) => fault).filter((fault) =>
+        files.every((file) =>
+          guaranteesOfWaiting(file).find((one) => one.fault === fault)?.atMostOne
+        )
       ),
     );
     const deadtime = Math.min(...files.map((file) => file.deadtime));

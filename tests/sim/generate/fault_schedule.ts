@@ -4,7 +4,7 @@
  */
 import {
   type FailureScenarioKind as PromisedFault,
-  guaranteesOf,
+  guaranteesOfWaiting,
 } from "../../../src/config/mod.ts";
 import type { Random } from "../../../src/base/mod.ts";
 import { type ClusterConfig, type Millis, type NodeName, unitsOf } from "../../../src/model/mod.ts";
@@ -56,7 +56,7 @@ export function generateFaultSchedule(
   limit: number,
 ): readonly ScheduledFault[] {
   const guaranteed = new Set(
-    guaranteesOf(config).filter(({ atMostOne }) => atMostOne).map(({ fault }) => fault),
+    guaranteesOfWaiting(config).filter(({ atMostOne }) => atMostOne).map(({ fault }) => fault),
   );
   const careful = random.chance(0.7);
   const isFair = (fault: PromisedFault) => !careful || guaranteed.has(fault);

@@ -2,7 +2,7 @@
  * The full description of a run, generated from a seed: the cluster, the network, the hosts and the
  * fault schedule.
  */
-import { guaranteesOf } from "../../../src/config/mod.ts";
+import { guaranteesOfWaiting } from "../../../src/config/mod.ts";
 import { Random } from "../../../src/base/mod.ts";
 import type { ClusterConfig, Millis, NodeName } from "../../../src/model/mod.ts";
 import type { ClientExpectation } from "../checks/clients.ts";
@@ -128,7 +128,7 @@ function isGuaranteedBy(config: ClusterConfig, { faults, permanentFaults }: RunS
     return false;
   }
   const kept = new Set<ReturnType<typeof guaranteeRowsOf>[number]>(
-    guaranteesOf(config).filter(({ atMostOne }) => atMostOne).map(({ fault }) => fault),
+    guaranteesOfWaiting(config).filter(({ atMostOne }) => atMostOne).map(({ fault }) => fault),
   );
   const idle = new Set(config.nodes.filter(({ witness }) => witness).map(({ name }) => name));
   return faults.every(({ fault }) =>

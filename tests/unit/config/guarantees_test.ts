@@ -182,3 +182,14 @@ Deno.test("fence_kdump allows a failover only with another level", () => {
   assertEquals(guaranteesOf(first), guaranteesOf(fencedBy("fence_ipmilan")));
   assertEquals(fencingWarningsOf(first), "");
 });
+
+Deno.test("beside a resource that must run once, the guarantees are those of the weakest one", () => {
+  const resource = { vip: ['agent = "hb:vip"', 'params = { address = "10.0.0.5" }'] };
+  const shape = { nodes: 2, resource, needsProof: true } as const;
+  const mixed = cluster({ ...shape, alone: ["vip", "db"] });
+  assertEquals(summaryOf(mixed, "cut"), "split brain possible");
+  assertEquals(summaryOf(mixed, "hang"), "split brain or outage possible");
+  assertEquals(summaryOf(mixed, "crash"), "at most one");
+  const tied = cluster({ ...shape, alone: [], groups: ["main: vip db"] });
+  assert(guaranteesOf(tied).every(({ atMostOne }) => atMostOne));
+});
