@@ -76,6 +76,8 @@ const gainsPromotedRole = (
  * A move does not end while a related resource has pending actions, for two reasons:
  * - Those actions may free capacity for the moving resources.
  * - A colocated resource that has not moved yet would pull them back to the old node.
+ *
+ * A failed start on the target ends it regardless, or a retry there would precede the return.
  */
 export const updateRequestedMoves = (
   settings: RuntimeSettingsByKey,
@@ -110,7 +112,12 @@ export const updateRequestedMoves = (
       const awaitsCheck = unit !== undefined && !hasArrived(unit, target) &&
         Object.entries(target?.resources ?? {})
           .some(([id, { check }]) => check?.isStarting && isTied(id));
-      return hasPendingActions || awaitsCheck ? all : clearPendingMove(all, name, self, 0);
+      const hasFailed = destinations.length === 0 && Object.entries(target?.resources ?? {})
+        .some(([id, { failcount, lastFailure }]) =>
+          failcount > 0 && lastFailure?.action === "start" && isTied(id)
+        );
+      const lasts = !hasFailed && (hasPendingActions || awaitsCheck);
+      return lasts ? all : clearPendingMove(all, name, self, 0);
     }
     if (to !== null) return all;
     const chosen = destinations.find((node) => node === placement?.node) ??

@@ -158,9 +158,7 @@ function simpleResult(document: StatusDocument): NagiosResult {
     ...snapshot.coordinator === null ? ["No DC"] : [],
     ...nodes.flatMap(({ name, online }) => online ? [] : `offline node: ${name}`),
   ];
-  // Existing checks expect OK during a planned standby, and after a split brain has ended.
-  const { failover: _, ...rest } = document;
-  const own = nagiosResultOf({ ...rest, snapshot: { ...snapshot, splitBrains: [] } }, problems);
+  const own = nagiosResultOf({ ...document, snapshot }, problems);
   if (problems.length > 0 && own.code < 2) {
     return { code: 1, line: `CLUSTER WARN: ${problems.join(" ")}` };
   }

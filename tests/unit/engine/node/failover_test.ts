@@ -233,7 +233,7 @@ Deno.test("if a resource failed to start on a standby, the status reports that f
   assertMatch(renderMetrics(document), /^hb_node_ready\{node="n2"\} 0$/m);
   const io = fakeIo({ documents: [document] });
   assertEquals(await main(["status", "--nagios"], io), 1);
-  assertEquals(await main(["tool", "crm_mon", "-s"], io), 0);
+  assertEquals(await main(["tool", "crm_mon", "-s"], io), 1);
   request(rig, { kind: "cleanup", resource: asResourceId("nginx"), node: n2 });
   assertEquals(nagiosResultOf(status(rig, n1, tracker)).code, 0);
   assertMatch(renderMetrics(status(rig, n1, tracker)), /^hb_node_ready\{node="n2"\} 1$/m);
@@ -393,4 +393,16 @@ Deno.test("a check that is expected to fail on the standby is no obstacle, and h
   rig.crash(n2);
   rig.run(5000);
   assert(states(status(rig)).includes("web impossible null"));
+});
+
+Deno.test("a move tries its target once, even if the stop there outlasts the back-off", () => {
+  const rig = Rig.settled({ nodes: 2, groups: ["web: vip nginx prefer n1"] });
+  rig.host(n2).agentFaults.set("start nginx", "fails");
+  rig.host(n2).duration = ({ action }) => action === "stop" ? 10_000 : 10;
+  rig.steps.length = 0;
+  assertEquals(rig.sendRequest(n1, { kind: "move", unit: web, to: n2 }), null);
+  rig.run(120_000);
+  const tries = rig.effects(n2, "runAgent")
+    .filter(({ operation: { action, resource } }) => action === "start" && resource.id === "nginx");
+  assertEquals([tries.length, rig.runsOn(n1)], [1, ["vip", "nginx"]]);
 });

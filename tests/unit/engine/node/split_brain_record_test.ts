@@ -105,7 +105,7 @@ Deno.test("a split brain warning survives the restart of all nodes, and ends onl
   rig.run(8000);
   await hb(rig, n1, "cleanup");
   assertEquals(rig.names.map((node) => warningOn(rig, node)), [text, text]);
-  assertMatch(await hb(rig, n2, "tool crm_mon -s"), /^\[0\] CLUSTER OK/);
+  assertMatch(await hb(rig, n2, "tool crm_mon -s"), /^\[1\] CLUSTER WARN: Split brain occurred/);
   assertMatch(await hb(rig, n2, "acknowledge wbe"), /^\[1\] .*no split brain of wbe/);
   assertMatch(await hb(rig, n2, "acknowledge web"), /^\[0\] acknowledged the split brain of web/);
   assertEquals(rig.names.map((node) => warningOn(rig, node)), [undefined, undefined]);

@@ -12,9 +12,9 @@ async function checkAfter(rig: Rig, ...commands: readonly string[]): Promise<str
   return await hb(rig, n1, "tool crm_mon -s");
 }
 
-Deno.test("crm_mon -s prints Pacemaker's OK line during a planned standby or stop", async () => {
-  const rig = Rig.settled({ nodes: 2, ...WEB });
-  const line = "[0] CLUSTER OK: 1 node online, 1 standby node, 2 resource instances configured";
+Deno.test("crm_mon -s prints Pacemaker's OK line while a standby leaves a successor", async () => {
+  const rig = Rig.settled({ nodes: 3, ...WEB });
+  const line = "[0] CLUSTER OK: 2 nodes online, 1 standby node, 2 resource instances configured";
   assertEquals(await checkAfter(rig, "standby n2"), line);
   assertEquals(await checkAfter(rig, "stop web"), line);
 });
