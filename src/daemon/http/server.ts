@@ -72,10 +72,22 @@ export interface HttpServerOptions<Peer extends Connection> {
   readonly arrivesWithin?: Millis;
   /** Limits the request rate. Without it, requests are handled as they arrive. */
   readonly throttle?: BlockingRateLimiter;
+  /**
+   * Separate limits for the requests of load balancers, which other clients must not crowd out. A
+   * connection counts against them until it sends another request.
+   */
+  readonly probes?: {
+    readonly matches: (request: Request) => boolean;
+    readonly bounds: ConnectionLimits;
+    readonly throttle: BlockingRateLimiter;
+  };
 }
 
 export class HttpServer<Peer extends Connection> {
   readonly #connections: HttpConnectionLimiter;
+  /** The pool of new connections and probes. It is `#connections` if there are no probes. */
+  readonly #arrivals: HttpConnectionLimiter;
+  readonly #pools: readonly HttpConnectionLimiter[];
   readonly #over = Promise.withResolvers<void>();
   /** Resolves when the port is free again. */
   readonly #accepting: Promise<void>;
@@ -84,6 +96,10 @@ export class HttpServer<Peer extends Connection> {
 
   constructor(private readonly options: HttpServerOptions<Peer>) {
     this.#connections = new HttpConnectionLimiter(options.bounds);
+    this.#arrivals = options.probes
+      ? new HttpConnectionLimiter(options.probes.bounds)
+      : this.#connections;
+    this.#pools = [...new Set([this.#arrivals, this.#connections])];
     this.#accepting = this.#acceptAll();
   }
 
@@ -92,7 +108,11 @@ export class HttpServer<Peer extends Connection> {
    * client is not allowed.
    */
   get rejected(): number {
-    return this.#connections.rejected + this.#forbidden;
+    return this.#pools.reduce((sum, { rejected }) => sum + rejected, this.#forbidden);
+  }
+
+  get #isEmpty(): boolean {
+    return this.#pools.every(({ count }) => count === 0);
   }
 
   /** Finishes the responses in progress, then closes all connections. */
@@ -100,9 +120,9 @@ export class HttpServer<Peer extends Connection> {
     if (!this.#isOpen) return;
     this.#isOpen = false;
     this.options.listener.close();
-    this.#connections.disconnectIdle();
-    if (this.#connections.count > 0) await awaitWithTimeout(CLOSE_WITHIN, this.#over.promise);
-    this.#connections.disconnectAll();
+    for (const pool of this.#pools) pool.disconnectIdle();
+    if (!this.#isEmpty) await awaitWithTimeout(CLOSE_WITHIN, this.#over.promise);
+    for (const pool of this.#pools) pool.disconnectAll();
     await this.#accepting;
   }
 
@@ -125,28 +145,35 @@ export class HttpServer<Peer extends Connection> {
       return connection.close();
     }
     const client = { peer, disconnect: () => connection.close() };
-    if (!this.#connections.accept(client)) return connection.close();
+    if (!this.#arrivals.accept(client)) return connection.close();
     this.#serve(connection, client, caller)
       // The client has gone, or was disconnected.
       .catch(() => {})
       .finally(() => {
-        this.#connections.remove(client);
+        for (const pool of this.#pools) pool.remove(client);
         close(connection);
-        if (!this.#isOpen && this.#connections.count === 0) this.#over.resolve();
+        if (!this.#isOpen && this.#isEmpty) this.#over.resolve();
       });
   }
 
   async #serve(connection: Peer, client: OpenConnection, caller: HttpCaller): Promise<void> {
-    const { handler, throttle, arrivesWithin = ARRIVES_WITHIN } = this.options;
+    const { handler, throttle, probes, arrivesWithin = ARRIVES_WITHIN } = this.options;
     const reader = new HttpRequestReader(connection);
+    let pool = this.#arrivals;
     for (;;) {
       const read = await awaitWithTimeout(arrivesWithin, reader.next());
       if (read === null) return;
-      this.#connections.markBusy(client);
+      const isProbe = read.ok && probes?.matches(read.value.request);
+      if (!isProbe && pool !== this.#connections) {
+        pool.remove(client);
+        pool = this.#connections;
+        if (!pool.accept(client)) return;
+      }
+      pool.markBusy(client);
       if (!read.ok) return await send(connection, serializeRejection(read.problem));
       const { request, keepAlive } = read.value;
       const again = keepAlive && this.#isOpen;
-      await throttle?.turn();
+      await (isProbe ? probes?.throttle : throttle)?.turn();
       // Most responses need a snapshot of all resources, which takes time to build. Run the handler
       // through the daemon's work queue, so that it does not delay heartbeats.
       const answer = await new Promise<Response>((resolve) =>
@@ -155,7 +182,7 @@ export class HttpServer<Peer extends Connection> {
       if (isServerSentEventsResponse(answer)) {
         // Mark the event stream's connection as idle, so that it can be closed to make room for a
         // new client.
-        this.#connections.markIdle(client);
+        pool.markIdle(client);
         return await sendServerSentEventsResponse(
           connection,
           answer,
@@ -164,7 +191,7 @@ export class HttpServer<Peer extends Connection> {
       }
       await send(connection, await serializeResponse(answer, request.method, again));
       if (!again || !this.#isOpen) return;
-      this.#connections.markIdle(client);
+      pool.markIdle(client);
     }
   }
 }

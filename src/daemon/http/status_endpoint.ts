@@ -2,7 +2,7 @@
 import { type IpNetwork, isInNetwork, parseIpNetwork } from "../../config/mod.ts";
 import { escapeUnprintable } from "../../base/mod.ts";
 import type { HttpStatusEndpointConfig, Millis } from "../../model/mod.ts";
-import { isAllowedHostHeader } from "../../views/status/mod.ts";
+import { isAllowedHostHeader, isHealthEndpoint } from "../../views/status/mod.ts";
 import { type HttpHandler, HttpServer, UNKNOWN_HTTP_CALLER } from "./server.ts";
 import {
   readStatusPortCredentials,
@@ -17,6 +17,8 @@ const RETRY_EVERY: Millis = 5000;
 
 /** The connection limits, in total and per client host. A browser opens up to six connections. */
 const BOUNDS = { maxTotal: 32, maxPerPeer: () => 8 };
+/** A new connection must outlast the next ones until its request has been read. */
+const PROBE_BOUNDS = { maxTotal: 64, maxPerPeer: () => 32 };
 
 /**
  * Limits the rate of responses, because they are rendered on the same thread that runs the cluster
@@ -110,6 +112,11 @@ export class StatusHttpServer {
             serveWithTokenCheck(this.#access?.token ?? null, request, caller, this.handler),
         bounds: BOUNDS,
         throttle: new BlockingRateLimiter(MAX_RESPONSES_PER_SECOND, MAX_RESPONSES_PER_SECOND),
+        probes: {
+          matches: ({ url }) => isHealthEndpoint(new URL(url).pathname),
+          bounds: PROBE_BOUNDS,
+          throttle: new BlockingRateLimiter(MAX_RESPONSES_PER_SECOND, MAX_RESPONSES_PER_SECOND),
+        },
         clientOf: ({ remoteAddr, localAddr }) => ({
           peer: connectionLimitKeyOf(remoteAddr.hostname, localAddr.hostname, this.#allowed),
           caller: UNKNOWN_HTTP_CALLER,
