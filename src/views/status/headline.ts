@@ -1,5 +1,5 @@
 /** The headline of the page and of `hb status`: the overall severity and a one-sentence summary. */
-import type { ClusterStatusSnapshot, NodeView } from "../../engine/node/mod.ts";
+import type { ClusterStatusSnapshot, NodeView, UnitView } from "../../engine/node/mod.ts";
 import type { StatusDocument } from "./document.ts";
 import { failoverHeadlineClauses } from "./warnings/failover.ts";
 import { isNodeSilentAndNotFenced, uncleanReasonOf } from "./fence_state.ts";
@@ -35,7 +35,7 @@ export function statusHeadlineOf(document: StatusDocument): StatusHeadline {
   const clauses = [
     ...services.length === 0 ? ["no resources are configured"] : [],
     ...unserved.flatMap(({ some, rest }) => few(some.map(({ text }) => text), rest)),
-    ...servedClauses(served),
+    ...servedClauses(served, snapshot),
     ...snapshot.nodes.filter((node) => isNodeUp(node) && hasLostNetwork(node))
       .map(({ name }) => `${name} has lost connectivity`),
     ...partitionClauses(snapshot),
@@ -61,10 +61,21 @@ const UNSERVED = [
 
 type Served = Extract<ServiceState, { kind: "served" }>;
 
-const servedClauses = (served: readonly Served[]): readonly string[] =>
+function supervisionOf({ unit, on }: Served, { nodes }: ClusterStatusSnapshot): string {
+  const isUnmonitored = unit.maintenance ||
+    nodes.some(({ name, maintenance }) => maintenance && on.includes(name));
+  return isUnmonitored ? " (not monitored)" : isUnmanaged(unit) ? " (unmanaged)" : "";
+}
+
+const isUnmanaged = ({ resources }: UnitView): boolean => resources.some(({ managed }) => !managed);
+
+const servedClauses = (
+  served: readonly Served[],
+  snapshot: ClusterStatusSnapshot,
+): readonly string[] =>
   [...Map.groupBy(
     served,
-    ({ unit, on }) => joinWithAnd(on) + (unit.maintenance ? " (not monitored)" : ""),
+    (one) => joinWithAnd(one.on) + supervisionOf(one, snapshot),
   )].map(([nodes, all]) => {
     const names = joinWithAnd(all.map(({ unit }) => unit.name));
     return all.length > MAX_NAMED
@@ -77,8 +88,8 @@ function failingElsewhere({ unit }: Served, snapshot: ClusterStatusSnapshot): re
   return nodes.length === 0 ? [] : [`${unit.name} fails its health check on ${joinWithAnd(nodes)}`];
 }
 
-const hasMaintenance = ({ maintenance, nodes }: ClusterStatusSnapshot): boolean =>
-  maintenance || nodes.some((node) => node.maintenance);
+const hasMaintenance = ({ maintenance, nodes, units }: ClusterStatusSnapshot): boolean =>
+  maintenance || nodes.some((node) => node.maintenance) || units.some(isUnmanaged);
 
 function partitionClauses(
   { node, phase, quorum, maintenance }: ClusterStatusSnapshot,

@@ -51,7 +51,11 @@ export function serviceStatesOf(document: StatusDocument): readonly ServiceState
     if (member === undefined) return { kind: "served", unit, on };
     const { id } = member;
     return isTargetRoleStopped(member)
-      ? { kind: "stopped", text: `${id} is stopped; ${where}`, commands: [`hb start ${id}`] }
+      ? {
+        kind: "stopped",
+        text: `${id} is stopped; ${where}`,
+        commands: [`hb start ${id}`, ...resumeCommands(whole, snapshot)],
+      }
       : { kind: "moving", text: `${where}, and ${id} is starting` };
   });
 }
@@ -64,11 +68,11 @@ function whileInactive(unit: UnitView, document: StatusDocument, isBusy: boolean
   const disabled = own ?? (lacks === null ? null : disabledUnitOf(lacks, snapshot));
   if (disabled !== null) {
     const because = disabled === name ? "" : ` because it depends on ${disabled}`;
-    const commands = [`hb start ${disabled}`];
+    const commands = [`hb start ${disabled}`, ...resumeCommands(unit, snapshot)];
     return { kind: "stopped", text: `${name} is stopped${because}`, commands };
   }
   const standbys = nodesIfAllInStandby(snapshot);
-  const resume = snapshot.maintenance ? ["hb maintenance off"] : [];
+  const resume = resumeCommands(unit, snapshot);
   if (standbys.length > 0) {
     const verb = standbys.length === 1 ? "is" : "are";
     return {
@@ -83,6 +87,16 @@ function whileInactive(unit: UnitView, document: StatusDocument, isBusy: boolean
     ? { kind: "moving", text: starting ?? `${name} is moving` }
     : { kind: "down", text: starting ?? whyNotRunning(unit, snapshot), commands: resume };
 }
+
+/** The commands that let hb start the unit again. */
+const resumeCommands = (
+  { name, resources }: UnitView,
+  { maintenance, wishes }: ClusterStatusSnapshot,
+): readonly string[] => [
+  ...maintenance ? ["hb maintenance off"] : [],
+  ...[...new Set([name, ...resources.map(({ id }) => id)])]
+    .filter((one) => wishes.managed[one] === false).map((one) => `hb manage ${one}`),
+];
 
 const STARTS: ReadonlySet<unknown> = new Set(["start", "promote", "migrate_from"]);
 

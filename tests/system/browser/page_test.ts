@@ -85,6 +85,7 @@ browserTest(
       "grayscale(1)",
     );
     assert(await page.getAttribute("link[rel=icon]", "href") !== green);
+    for (const part of [".mark", ".word"]) assert(!await page.isVisible(`header ${part}`));
     await stage.serve();
     await until(page, "document.title.startsWith('OK: ')");
     assertEquals(await page.isVisible("#stale"), false);

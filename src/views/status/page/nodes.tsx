@@ -52,10 +52,11 @@ function Node({ row, screen: { rows, document } }: NodeCardProps) {
   })
     .toSorted(([one], [other]) => one < other ? -1 : 1);
   const condition = nodeRowSeverity(row);
+  const tone = isUnready && condition === "good" ? "moving" : condition;
   return (
-    <li id={`node-${row.name}`} class={`card ${condition}`}>
+    <li id={`node-${row.name}`} class={`card ${tone}`}>
       <h3>
-        <StatusIcon tone={condition} /> {row.name}
+        <StatusIcon tone={tone} /> {row.name}
       </h3>
       <b class={condition}>{nodeStateLabel(row)}</b>
       {isUnready && <b class="moving">, not ready</b>}

@@ -268,7 +268,7 @@ function GuaranteesSection({ promises }: Pick<StatusDocument, "promises">) {
           <div>
             <dt>{FAILURE_SCENARIO_DESCRIPTIONS[promise.fault]}</dt>
             <dd>
-              <b class={promise.atMostOne || promise.harmless ? "good" : "moving"}>
+              <b class={promise.atMostOne && promise.atLeastOne ? "good" : "moving"}>
                 {summarizeGuarantee(promise)}
               </b>{" "}
               {promise.provided === null ? "" : `if ${promise.provided}; `}

@@ -103,6 +103,7 @@ export const CONSEQUENCES: {
     resource_blocked: always,
     failover_impossible: always,
   },
+  takeover_held: { node_unreachable: sameNode, not_running: always, resource_blocked: always },
   node_unclean: NODE_LOSS,
   node_unreachable: NODE_LOSS,
   service_failed: {
