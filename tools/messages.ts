@@ -425,6 +425,10 @@ export const CONDITION_MESSAGES: Readonly<Record<ConditionCode, Explanation>> = 
     ["Program keeps exiting"],
     "A `[[run]]` program exited three times in a row. The log has its output.",
   ],
+  alert_failing: [
+    ["Alerts not delivered"],
+    "Three attempts in a row have failed. A delivery or a passed `hb alert test` ends it.",
+  ],
   internal_error: [
     ["Internal error"],
     "Resources keep running, but warnings may be missing. " +

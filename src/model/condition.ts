@@ -158,6 +158,7 @@ export const CONDITIONS = {
   host_name_changed: warning("node", "Restore the host name"),
   state_not_saved: warning("partition", "Check the disk of /var/lib/hb on the node"),
   program_crashing: warning("node", "Find the cause in the log"),
+  alert_failing: warning("node", "Repair the recipient, and run: hb alert test NAME"),
   internal_error: warning("node", "Report the error with the archive of: hb report"),
   maintenance_unacknowledged: warning("node", "Bring a majority of the nodes online"),
   heartbeat3_mode: warning("node", "Finish the migration from Heartbeat"),

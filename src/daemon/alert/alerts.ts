@@ -93,6 +93,10 @@ export class AlertDispatcher {
     );
   }
 
+  get failing(): readonly string[] {
+    return [...this.#queues.values()].flatMap(({ failing }) => failing ?? []);
+  }
+
   /**
    * Delivers the outbox to these targets, and drops the alerts of all others. Resolves when their
    * queues are empty or closed.
@@ -142,7 +146,11 @@ export class AlertDispatcher {
     for (const old of [...this.#trials.keys()].slice(0, -MAX_TRIALS)) this.#trials.delete(old);
     const facts = this.#stamp(event);
     void Promise.all(
-      targetsOf(alert).map((target) => this.#deliver({ ...event, facts }, target, bootNow())),
+      targetsOf(alert).map(async (target) => {
+        const refusal = await this.#deliver({ ...event, facts }, target, bootNow());
+        if (refusal === null) this.#queues.get(queueIdOf(target))?.forgetErrors();
+        return refusal;
+      }),
     ).then((all) => all.find((refusal) => refusal !== null)?.why ?? null, describeBug)
       .then((failure) => this.#trials.set(id, { way, isPending: false, failure }));
     return pending;

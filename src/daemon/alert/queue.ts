@@ -8,6 +8,8 @@ import type { Refusal } from "./refusal.ts";
 /** Kinds are counted separately, so that a mass failover cannot displace a fencing alert. */
 const MAX_PER_KIND = 100;
 const MAX_LOGGED = 100;
+/** Fewer failed attempts in a row may be due to one alert, or to a failover. */
+const FAILING_AFTER = 3;
 
 /** `recipient` is empty if the [[alert]] table has none. */
 export interface Target {
@@ -29,6 +31,8 @@ export class AlertQueue {
   #failures = 0;
   /** The errors that were logged since the last successful delivery. */
   readonly #logged = new Set<string>();
+  /** The failed attempts since the last successful delivery. */
+  #refusals = 0;
   readonly #closed = new AbortController();
 
   constructor(
@@ -45,10 +49,20 @@ export class AlertQueue {
     return this.target.alert.mail !== null && this.#entries.length > 0;
   }
 
+  /** The name of the alert, if its recipient refuses every delivery. */
+  get failing(): string | null {
+    return this.#refusals >= FAILING_AFTER ? this.target.alert.name : null;
+  }
+
+  forgetErrors(): void {
+    this.#refusals = 0;
+    this.#logged.clear();
+  }
+
   /** The waiting alerts go to the new address, because the old one may have been the fault. */
   retarget(target: Target): void {
     if (JSON.stringify(target) === JSON.stringify(this.target)) return;
-    this.#logged.clear();
+    this.forgetErrors();
     this.#failures = 0;
     this.target = target;
   }
@@ -99,7 +113,8 @@ export class AlertQueue {
 
   async #attempt(entry: OutboxEntry): Promise<Refusal["kind"] | "delivered"> {
     const refusal = await this.host.deliver(entry, this.target);
-    if (refusal === null) this.#logged.clear();
+    if (refusal !== null) this.#refusals += 1;
+    if (refusal === null) this.forgetErrors();
     else if (refusal.kind === "final") this.#log(refusal.why);
     else {
       // A failover often disconnects this host for the first two attempts.

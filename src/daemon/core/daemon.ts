@@ -588,6 +588,7 @@ export class Daemon {
       promises: this.#guarantees,
       addressRepairs: Object.fromEntries(missingVipRestorer.counts),
       programs: this.#services.programs,
+      failingAlerts: this.#services.failingAlerts,
       rejected: this.#reloader.rejected,
       hasUnloadedFile: this.#unloadedFile.exists,
       changedHostName: newHostNameIfRenamed(this.options),

@@ -219,6 +219,10 @@ export class DaemonBackgroundServices {
     return this.#programs.views;
   }
 
+  get failingAlerts(): readonly string[] {
+    return this.#alerts.failing;
+  }
+
   /**
    * Applies a new configuration to all services except the arbiter client. That client is
    * configured separately, because during a configuration change it must serve both the old and the

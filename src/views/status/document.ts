@@ -31,6 +31,8 @@ export interface StatusDocument {
   readonly promises: readonly Guarantee[];
   /** The `[[run]]` programs that this node's daemon supervises. Absent in older versions. */
   readonly programs?: readonly SupervisedProgramStatus[];
+  /** The alerts whose recipient refuses every delivery. Its reason may quote a secret. */
+  readonly failingAlerts?: readonly string[];
   /**
    * How often this node has restored a virtual IP that was removed from its interface, by resource.
    * Absent in older versions.

@@ -141,3 +141,22 @@ Deno.test("a webhook's refusal is logged as one short line without the alert's s
     assertMatch(problems.join(), expected);
   }
 });
+
+Deno.test("a recipient that refuses every alert is reported until it accepts one", async () => {
+  const alerts = new AlertDispatcher(() => {});
+  const config = alert("/bin/sh", { name: "pager" });
+  const directory = await Deno.makeTempDir();
+  const command = `${directory}/send`;
+  const sendWith = async (status: number) => {
+    await Deno.writeTextFile(command, `#!/bin/sh\nexit ${status}\n`, { mode: 0o755 });
+    await alerts.send(lost("n1"), [{ ...config, command }]);
+    return alerts.failing.join();
+  };
+  try {
+    const seen = [];
+    for (const status of [1, 1, 0, 1, 1, 2, 0]) seen.push(await sendWith(status));
+    assertEquals(seen, ["", "", "", "", "", "pager", ""]);
+  } finally {
+    await Deno.remove(directory, { recursive: true });
+  }
+});
