@@ -17,8 +17,6 @@ const RETRY_EVERY: Millis = 5000;
 
 /** The connection limits, in total and per client host. A browser opens up to six connections. */
 const BOUNDS = { maxTotal: 32, maxPerPeer: () => 8 };
-/** A new connection must outlast the next ones until its request has been read. */
-const PROBE_BOUNDS = { maxTotal: 64, maxPerPeer: () => 32 };
 
 /**
  * Limits the rate of responses, because they are rendered on the same thread that runs the cluster
@@ -114,7 +112,7 @@ export class StatusHttpServer {
         throttle: new BlockingRateLimiter(MAX_RESPONSES_PER_SECOND, MAX_RESPONSES_PER_SECOND),
         probes: {
           matches: ({ url }) => isHealthEndpoint(new URL(url).pathname),
-          bounds: PROBE_BOUNDS,
+          bounds: BOUNDS,
           throttle: new BlockingRateLimiter(MAX_RESPONSES_PER_SECOND, MAX_RESPONSES_PER_SECOND),
         },
         clientOf: ({ remoteAddr, localAddr }) => ({
