@@ -4,18 +4,21 @@
  * If it is true, Pacemaker never takes over without fencing, whatever `no-quorum-policy` is. In hb,
  * a `no_quorum` of "ignore" or "freeze" accepts that risk by itself.
  */
+import { getOrInsertComputed } from "../../base/mod.ts";
 import type { ResourceId } from "../names.ts";
 import { type ClusterConfig, mustStopWithoutQuorum } from "./cluster.ts";
 import { resourcesNeedingProof } from "./timeout_takeover.ts";
 
+const BY_DEFAULT = new WeakMap<ClusterConfig, ReadonlySet<ResourceId>>();
+
 /** The resources that would need proof of their stop if the cluster's settings accepted no risk. */
 export const resourcesNeedingProofByDefault = (config: ClusterConfig): ReadonlySet<ResourceId> =>
-  resourcesNeedingProof({
+  getOrInsertComputed(BY_DEFAULT, config, () => resourcesNeedingProof({
     ...config,
     heartbeat: null,
     noQuorum: "stop",
     fencing: { ...config.fencing, enabled: true },
-  });
+  }));
 
 /** True if only `no_quorum` lets a resource that must run once fail over without fencing. */
 const isUnfencedByQuorumPolicy = (config: ClusterConfig): boolean =>

@@ -66,6 +66,14 @@ export const resourcesNeedingProof = (config: ClusterConfig): ReadonlySet<Resour
     return new Set(units.flatMap(({ members }) => members.map(({ id }) => id)));
   });
 
+/** The resources, and all that run only together with one of them, without clones. */
+export const unclonedResourcesTiedTo = (
+  resources: readonly ResourceId[],
+  config: ClusterConfig,
+): readonly ResourceId[] =>
+  unitsTiedTo(resources, config).filter(({ clone }) => clone === null)
+    .flatMap(({ members }) => members.map(({ id }) => id));
+
 /** True if a timeout alone lets some resource move, although others may wait for proof. */
 export const hasTakeoverWithoutProof = (config: ClusterConfig): boolean =>
   unitsOf(config).some((unit) =>
@@ -81,7 +89,7 @@ export const needsStopProof = (config: ClusterConfig): boolean =>
  * A dependent follows its primary. A primary stays with its dependent only if it is a bare address:
  * a web server must not wait for a job that is colocated with it.
  */
-export function unitsTiedTo(
+function unitsTiedTo(
   resources: readonly ResourceId[],
   config: ClusterConfig,
 ): readonly Unit[] {

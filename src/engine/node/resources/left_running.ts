@@ -17,11 +17,12 @@ import {
   digestListsOverlap,
   type ResourceId,
   resourcesNeedingProof,
+  resourcesNeedingProofByDefault,
   runsEverywhere,
   safetyPolicyOf,
   statelessResourcesOf,
+  unclonedResourcesTiedTo,
   unitsOf,
-  unitsTiedTo,
 } from "../../../model/mod.ts";
 
 /**
@@ -73,13 +74,13 @@ export function resourcesThatPeerSpares(
 ): ReadonlySet<ResourceId> {
   const spares = heartbeatOfEqualPeer(membership, configDigest)?.spares;
   if (spares === undefined) return new Set();
+  const held = new Set(unclonedResourcesTiedTo(spares, config));
   // A service may need a clone without an order, and the peer has its own instance.
-  const clones = unitsOf(config).filter((unit) => runsEverywhere(unit, config));
-  const units = [...unitsTiedTo(spares, config), ...clones];
-  return withDependencies(
-    new Set(units.flatMap(({ members }) => members.map(({ id }) => id))),
-    config,
-  );
+  const clones = unitsOf(config).filter((unit) => runsEverywhere(unit, config))
+    .flatMap(({ members }) => members.map(({ id }) => id));
+  // The peer may start whatever it does not hold back, so that must be free to overlap.
+  const needed = withDependencies(held.union(new Set(clones)), config);
+  return held.union(needed.difference(resourcesNeedingProofByDefault(config)));
 }
 
 /** The last heartbeat of a pair's other node, if it is alive and has this configuration. */

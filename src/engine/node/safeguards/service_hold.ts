@@ -22,8 +22,7 @@ import {
   NEVER,
   type NodeName,
   type ResourceId,
-  singleInstanceResources,
-  unitsTiedTo,
+  unclonedResourcesTiedTo,
 } from "../../../model/mod.ts";
 import type { Executor } from "../../executor/mod.ts";
 import { LEASE_FRACTION, type Membership } from "../../membership/mod.ts";
@@ -62,9 +61,7 @@ export class ServiceHold {
   /** The resources that may still run on the peer, although it has timed out. */
   resources(config: ClusterConfig): readonly ResourceId[] {
     if (this.held.length === 0) return [];
-    const single = singleInstanceResources(config, this.self);
-    return unitsTiedTo(this.held.flat().flatMap(idsOf), config)
-      .flatMap(({ members }) => members.map(({ id }) => id)).filter((id) => single.has(id));
+    return unclonedResourcesTiedTo(this.held.flat().flatMap(idsOf), config);
   }
 
   settle(config: ClusterConfig, now: Instant): readonly Effect[] {

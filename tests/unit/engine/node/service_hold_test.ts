@@ -194,3 +194,19 @@ Deno.test("a host that returns during its takeover sends nothing until it has st
   rig.run(1000);
   assertEquals([rig.effects(N1, "send").length, running(rig, N2)], [0, SITE]);
 });
+
+Deno.test("a resource that must run once has one copy beside a spared site", () => {
+  const ties = [
+    '[[order]]\nfirst = "db"\nthen = "web"',
+    '[[colocation]]\nresource = "db"\nwith = "web"',
+  ];
+  for (const tie of ties) {
+    const db = ['agent = "ocf:heartbeat:Dummy"\nprefer = ["n1"]'];
+    const rig = pair(server(HTTP), { alone: ["db"], resource: { db }, more: [tie] });
+    const copies = () => placement(rig).flat().filter((id) => id === "db").length;
+    rig.afterStep = () => assert(copies() <= 1, tie);
+    deafen(rig);
+    rig.run(LONG);
+    assertEquals(copies(), 1, tie);
+  }
+});
