@@ -229,6 +229,14 @@ export const CONDITION_MESSAGES: Readonly<Record<ConditionCode, Explanation>> = 
     "A [listed file](../operate/readiness.md#files) differs between nodes. Run `hb deploy`, " +
     "or add it to `compare_exclude`.",
   ],
+  site_fails: [
+    ["Site fails"],
+    "A [site or zone](../operate/readiness.md#sites) answers worse than on another node. Repair it.",
+  ],
+  route_missing: [
+    ["Default route missing"],
+    "Another node has a default route, so this one would serve only its own subnets. Add the route.",
+  ],
   files_not_loaded: [
     ["Files not loaded"],
     "A server [runs with older files](../operate/readiness.md#unloaded-files) than its peer. " +

@@ -55,6 +55,7 @@ export {
   isVirtualMachineLazily,
   queryFenceAgentMetadataLazily,
   redactServerOutputLazily,
+  requestSiteLazily,
   runAgentMetadataOrValidationLazily,
   runAgentOperationLazily,
   runFenceOperationLazily,

@@ -8,6 +8,7 @@ import type * as disks from "./checks/disks/users/child.ts";
 import type * as scan from "./checks/scan/scan.ts";
 import type * as output from "./checks/readiness/server_output.ts";
 import type * as checks from "./checks/probe/local_check.ts";
+import type * as sites from "./checks/probe/request_site.ts";
 import type * as login from "./databases/pgsql/pgsql_login.ts";
 import type * as trial from "./link/trial.ts";
 import type * as units from "./checks/strays/units.ts";
@@ -64,3 +65,6 @@ export const runPgsqlLoginLazily: typeof login.runPgsqlLogin = async (...args) =
 
 export const isVirtualMachineLazily = async (): Promise<boolean> =>
   await (await import("./fence/virtual_machine.ts")).isVirtualMachine();
+
+export const requestSiteLazily: typeof sites.requestSite = async (...args) =>
+  await (await import("./checks/probe/request_site.ts")).requestSite(...args);

@@ -5,7 +5,7 @@
 import { basename } from "node:path";
 import { isWithin } from "../base/mod.ts";
 import { matchesGlob } from "../host/mod.ts";
-import { isHostFile, type ResourceConfig } from "../model/mod.ts";
+import { isHostFile, keyOfSite, MAX_SITES, type ResourceConfig } from "../model/mod.ts";
 import { isStagingAccount } from "./certbot.ts";
 import type { FailingShell } from "./names/include_reader.ts";
 import {
@@ -21,6 +21,8 @@ export type Place = "compare" | "named" | "excluded" | "host" | "untrusted";
 
 export interface FileList extends Pick<NamedFiles, "includes" | "uses"> {
   readonly files: readonly (NamedFile & { readonly place: Place })[];
+  /** The sites in the listed files, each once. A host's own file may name its own sites. */
+  readonly sites: NamedFiles["sites"];
   /** True for a leftover of a package, an editor or certbot that the server does not load. */
   readonly isUnused: (path: string) => boolean;
 }
@@ -38,7 +40,7 @@ export async function readFileList(
   startCommand: () => Promise<readonly string[]>,
 ): Promise<FileList> {
   const command = isKnownServer(preflight) ? preflight : await startCommand();
-  const { files, includes, uses } = await findNamedFiles(host, command, compare);
+  const { files, includes, uses, sites } = await findNamedFiles(host, command, compare);
   const names = new Set([...includes, ...files.map(({ path }) => path)]);
   const patterns = [...names].filter((name) => /[\\*?[]/.test(name));
   const placeOf = ({ path, isTrusted }: NamedFile): Place => {
@@ -49,8 +51,16 @@ export async function readFileList(
   const isLoaded = (path: string): boolean =>
     files.length === 0 ? DROP_IN.test(path) : prefixesOf(path).some((one) => names.has(one)) ||
       patterns.some((one) => matchesGlob(one, path, true));
+  const placed = files.map((file) => ({ ...file, place: placeOf(file) }));
+  const listed = new Set(
+    placed.flatMap(({ path, place }) => place === "compare" || place === "named" ? path : []),
+  );
+  const byKey = new Map(
+    sites.filter(({ namedBy }) => listed.has(namedBy)).map((one) => [keyOfSite(one), one]),
+  );
   return {
-    files: files.map((file) => ({ ...file, place: placeOf(file) })),
+    files: placed,
+    sites: [...byKey.keys()].sort().slice(0, MAX_SITES).flatMap((key) => byKey.get(key) ?? []),
     includes,
     uses,
     isUnused: (path) => (LEFTOVER.test(path) || isStagingAccount(path)) && !isLoaded(path),

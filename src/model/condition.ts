@@ -95,6 +95,8 @@ export const CONDITIONS = {
   node_not_ready: warning("partition", "Fix the cause on the node"),
   readiness_unknown: notice("partition", "Test a move to the node"),
   port_closed: warning("partition", "Open the port in the node's firewall"),
+  site_fails: warning("partition", "Repair the site on the node"),
+  route_missing: warning("partition", "Add the default route on the node"),
   files_differ: warning("partition", "Deploy the correct files with hb deploy"),
   files_not_loaded: warning("partition", "Run hb reload on the node"),
   deployment_pending: notice("partition", "Wait for the deployment, or repeat it"),

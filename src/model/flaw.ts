@@ -27,6 +27,8 @@ interface Row {
   readonly warns?: true;
   /** A planned command moves no service to the node, from one without this flaw. */
   readonly refuses?: true;
+  /** More evidence is due within seconds, so the command waits for it. */
+  readonly isTemporary?: true;
   /** A planned command counts the service as stopped on the node. */
   readonly isFatal?: true;
   readonly text: Text;
@@ -61,6 +63,12 @@ const lossOf = (level: keyof typeof VIP_CONNECTIVITY_LOSS_TEXTS): Texts => ({
 const OLD_FILES: Texts = {
   text: (id, node) => `${node} missed a deployment of ${id}`,
   remedy: (id, _, { better }) => `run on ${better}: hb deploy ${id}`,
+};
+
+const SITE: Texts = {
+  text: (id, node, { detail, better }) =>
+    `${id} answers worse on ${node} than on ${better} (${detail})`,
+  remedy: fixCause,
 };
 
 const TABLE = {
@@ -102,14 +110,16 @@ const TABLE = {
       `port ${detail} of ${id} is open on ${better} but closed on ${node}`,
     remedy: (_, node) => `open the port on ${node} and wait until hb status no longer warns`,
   },
-  pageFails: {
+  sitePending: { refuses: true, isTemporary: true, ...SITE },
+  siteFails: { health: 4, isHint: true, warns: true, refuses: true, ...SITE },
+  routeMissing: {
     health: 4,
     isHint: true,
     warns: true,
     refuses: true,
-    text: (id, node, { detail, better }) =>
-      `the page of ${id} works on ${better} but fails on ${node} (${detail})`,
-    remedy: fixCause,
+    text: (id, node, { better }) =>
+      `the network interface of ${id} has a default route on ${better}, but ${node} has none`,
+    remedy: (_, node) => `add the route on ${node}`,
   },
   // A service whose check fails moves only to a node above this row, so it tries each node once.
   checkFailing: { health: 5, warns: true, ...FAILING },

@@ -26,9 +26,9 @@ export const deployCommand: Command = {
     "at a time, hb replaces them, runs the preflight, reloads the service if it runs there,\n" +
     "and awaits its health check. The active node is last.\n\n" +
     "A failure restores that node's files and ends the command. If the server or its check\n" +
-    "rejects the files, hb restores all nodes and sets your edits aside. If a node is offline\n" +
-    "or has newer files, hb deploys the rest and exits with status 1. If two nodes have\n" +
-    "changed the same file, it deploys nothing.\n\n" +
+    "rejects the files, or one of its sites stops working, hb restores all nodes and sets your\n" +
+    "edits aside. If a node is offline or has newer files, hb deploys the rest and exits with\n" +
+    "status 1. If two nodes have changed the same file, it deploys nothing.\n\n" +
     "hb connects to the nodes by their names. Set another user or address in ~root/.ssh/config.",
   examples: [
     { args: "nginx --dry-run", purpose: "Show how the other nodes' files differ" },
@@ -38,7 +38,7 @@ export const deployCommand: Command = {
   options: [
     { name: "delete", help: "Also delete the files that this node does not have" },
     { name: "no-reload", help: "Copy and test the files, but do not reload the service" },
-    { name: "force", help: "Also replace files that are newer on another node" },
+    { name: "force", help: "Also replace newer files, and accept a site that stops working" },
     { name: "undo", help: "Undo the last deployment on all nodes" },
     { name: "here", isInternal: true, help: "Run one node's step from JSON on standard input" },
     ...PROCEDURE_OPTIONS.filter(({ name }) => name !== "timeout"),

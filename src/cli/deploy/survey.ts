@@ -187,7 +187,7 @@ const readOwnAddresses = async (
   (await readAddresses(host)).map(({ address }) => address)
     .filter((address) => !configuredVipAddresses(config).has(address));
 
-const fileListOn = (host: RootShellHost, resource: ResourceConfig): Promise<FileList> =>
+export const fileListOn = (host: RootShellHost, resource: ResourceConfig): Promise<FileList> =>
   readFileList(host, resource, async () => {
     const { agent } = resource;
     return agent.class === "systemd" ? (await readServerCommand(host, agent.type)).argv : [];

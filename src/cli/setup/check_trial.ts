@@ -52,7 +52,7 @@ export interface Trial extends Response {
 }
 
 const MAX_PORTS = 4;
-export const MAX_NAMES = 8;
+const MAX_NAMES = 8;
 /** The check's own timeout. */
 const PROMPT_SECONDS = 0.75;
 const PROMPT_ATTEMPTS = 3;
@@ -116,16 +116,16 @@ const isFixedPage = (page: string = "", { hasReturn }: ServerNames): boolean =>
   /last-modified/i.test(page) ||
   (hasReturn && /^200,.*content-type: *(text\/plain|application\/octet-stream)/i.test(page));
 
-export const UNKNOWN_NAME = "hb.invalid";
+const UNKNOWN_NAME = "hb.invalid";
 
 /** The default server answers an unknown name, so another page belongs to the virtual IP itself. */
-export const isSiteOfAddress = (
+const isSiteOfAddress = (
   { page, status = 0 }: Response,
   unknown: Response | null,
 ): boolean => status < 300 && page !== unknown?.page;
 
 /** The default server may then be the site, unless the address only redirects. */
-export const namesAddress = (
+const namesAddress = (
   { status = 0 }: Response,
   { virtualHosts }: ServerNames,
   vip: string,
@@ -138,7 +138,7 @@ export const namesAddress = (
   );
 
 /** Any other target of a redirect may be on another server. */
-export const isOwnName = (name: string, { aliases }: ServerNames): boolean =>
+const isOwnName = (name: string, { aliases }: ServerNames): boolean =>
   aliases.some((one) =>
     one.startsWith("*.")
       ? name.endsWith(one.slice(1))
@@ -148,11 +148,11 @@ export const isOwnName = (name: string, { aliases }: ServerNames): boolean =>
 const isMissing = (status: number): boolean => status >= 400 && status !== UNAUTHORIZED;
 
 /** Returns the name to which this one has moved. A temporary redirect may lead to a login. */
-export const aliasOf = ({ status, target }: Response): readonly string[] =>
+const aliasOf = ({ status, target }: Response): readonly string[] =>
   target !== undefined && (status === 301 || status === 308) ? [target] : [];
 
 /** Any other response may come from an application, which the check must not lose. */
-export function mayBePlaceholder(response: Response, configured: ServerNames): boolean {
+function mayBePlaceholder(response: Response, configured: ServerNames): boolean {
   const { page, status = 0, target = "" } = response;
   return isFixedPage(page, configured) || isMissing(status) || aliasOf(response).length > 0 ||
     configured.names.includes(target);

@@ -409,6 +409,7 @@ export class Daemon {
       verifyReadiness: (resources, isRequested) =>
         void this.#services.readiness.verify(resources, isRequested),
       scanFiles: (request) => this.#services.readiness.scanFiles(request),
+      watchSites: (interest) => this.#services.readiness.watchSites(interest),
       cleanUp: (resource) => this.#disks.cleanUp(resource),
       transferReceived: (from, message) => this.#clusterHistory.transfers.receive(from, message),
       panic: (why) => this.#panic(why),

@@ -28,6 +28,7 @@ import {
   type NodeName,
   type ResourceConfig,
   type ResourceId,
+  type SiteInterest,
 } from "../../model/mod.ts";
 import type {
   AdminOrAgentRequest,
@@ -99,6 +100,7 @@ export interface EngineEffectHandlers {
   checkServices(services: readonly ServiceToHealthCheckViaVip[]): void;
   verifyReadiness(resources: readonly ResourceConfig[], isRequested: boolean): void;
   scanFiles(request: number): void;
+  watchSites(interest: SiteInterest): void;
   cleanUp(resource: ResourceId | null): void;
   transferReceived(from: NodeName, message: EventHistoryMessage): void;
   /** Self-fences this host. Returns only if that fails. */
@@ -350,6 +352,8 @@ export class Driver {
         return this.handlers.verifyReadiness(effect.resources, effect.isRequested);
       case "scanFiles":
         return this.handlers.scanFiles(effect.request);
+      case "watchSites":
+        return this.handlers.watchSites(effect.interest);
       case "cleanUp":
         return this.handlers.cleanUp(effect.resource);
       case "transferReceived":

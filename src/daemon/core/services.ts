@@ -171,6 +171,7 @@ export class DaemonBackgroundServices {
       },
       onUnplugged: (isUnplugged) =>
         this.setAttribute(UNPLUGGED_ATTRIBUTE, isUnplugged ? "true" : null),
+      onDefaultRoutes: (routes) => this.readiness.noteRoutes(routes),
       onProblem: logProblem,
     }, runtime);
   }

@@ -11,6 +11,7 @@
 import {
   carrierLossAttributeName,
   type ClusterConfig,
+  type DefaultRoute,
   type Instant,
   isAttachedToLink,
   isFencingEnabled,
@@ -41,6 +42,8 @@ export interface VipNetworkInterfaceListener {
   onConnectivity(id: ResourceId, connectivity: VirtualIpConnectivity): void;
   /** See `UNPLUGGED_ATTRIBUTE`. Called after the first review, and after each change. */
   onUnplugged(isUnplugged: boolean): void;
+  /** Called after each review, for the comparison of the nodes. */
+  onDefaultRoutes(routes: readonly DefaultRoute[]): void;
   readonly onProblem: (problem: string) => void;
 }
 
@@ -109,6 +112,7 @@ export class VipInterfaceMonitor {
         })
       );
     this.#routes.watch(new Set(versions), interfaces, mayBeBorrowed);
+    const routes: DefaultRoute[] = [];
     for (const { id, vips } of resources) {
       const placed = vips.flatMap((vip) => {
         const place = this.host.placeOf(vip, interfaces);
@@ -121,7 +125,12 @@ export class VipInterfaceMonitor {
       watched.isOn.update(isOn, isOn && watched.wasEverOn ? config.deadtime : 0);
       watched.wasEverOn ||= isOn;
       this.#updateConnectivity(id, watched, isOn ? placed : [], interfaces, config);
+      const found = placed.flatMap(({ vip, place }) =>
+        this.#routes.isPresent(vip.version, place) ?? []
+      );
+      if (found.length > 0) routes.push({ resource: id, isPresent: found.includes(true) });
     }
+    this.events.onDefaultRoutes(routes);
     const isUnplugged = isFencingEnabled(config.fencing) && resources.some(({ id }) => {
       const { isOn, connectivity } = this.#watched.get(id) as Watched;
       return isOn.seen === false || connectivity.seen === "none";

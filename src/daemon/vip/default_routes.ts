@@ -72,13 +72,19 @@ export class DefaultRouteMonitor {
     return route?.interface === place.name && route.isLost;
   }
 
+  /** True if the host's own route uses this interface, false if it has had none, or undefined. */
+  isPresent(version: Version, place: NetworkInterface): boolean | undefined {
+    const { interface: name, isLost } = this.#routes.get(version) ?? {};
+    return isLost ? name === undefined ? false : undefined : name === place.name || undefined;
+  }
+
   close(): void {
     clearInterval(this.#timer);
     this.#timer = undefined;
     this.#routes.clear();
   }
 
-  /** Returns true if the route was lost or has returned. A failed lookup changes nothing. */
+  /** Returns true if the route was found or lost. A failed lookup changes nothing. */
   #update(version: Version): boolean {
     const before = this.#routes.get(version) ?? { interface: undefined, isLost: false };
     const marker = `${this.runtime}/default-route-ipv${version}`;
@@ -96,7 +102,7 @@ export class DefaultRouteMonitor {
     this.#routes.set(version, after);
     const isOwn = after.interface !== undefined;
     if (isOwn !== wasOwn) this.#mark(marker, isOwn);
-    return after.isLost !== before.isLost;
+    return after.isLost !== before.isLost || isOwn !== wasOwn;
   }
 
   #mark(marker: string, isOwn: boolean): void {

@@ -9,6 +9,7 @@ import type {
   NodeName,
   ResourceConfig,
   ResourceId,
+  SiteInterest,
 } from "../../model/mod.ts";
 import type { ReconfigurationEffect } from "../reconfiguration/mod.ts";
 import type { EventHistoryMessage, WireMessage } from "../wire/mod.ts";
@@ -70,6 +71,8 @@ export type Effect =
   }
   /** Hashes the compared files again. A later `hostObserved` input repeats the request's number. */
   | { readonly kind: "scanFiles"; readonly request: number }
+  /** Replaces the sites that the daemon requests. `hostObserved` inputs bring their answers. */
+  | { readonly kind: "watchSites"; readonly interest: SiteInterest }
   /** Forgets the failed unmounts of a resource, or of all if it is null. */
   | { readonly kind: "cleanUp"; readonly resource: ResourceId | null }
   /** Self-fences this host immediately, as configured by `panic` in [fencing]. */

@@ -90,5 +90,6 @@ export {
   vrrpStatesToNotify,
 } from "./snapshot/notify_state.ts";
 export { colocatedVirtualIps } from "./readiness/observations.ts";
+export type { FailingSite } from "./readiness/sites.ts";
 export { isWildcard } from "./readiness/ports.ts";
 export { findObsoletePaths } from "./readiness/absent_paths.ts";

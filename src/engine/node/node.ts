@@ -360,7 +360,10 @@ export class Node {
     const context = { config: this.#activeConfig.config, key: change.keys[0], excluded };
     const found = guard.run("the comparison of the nodes", () => {
       this.#out.push(...observations.noteJoins(context.config));
-      return observations.settle(context, now);
+      observations.noteServers(context.config, now);
+      const occupied = observations.settle(context, now);
+      this.#out.push(...observations.watchSites());
+      return occupied;
     });
     const occupied = found === undefined ? observations.withdraw() : found;
     if (occupied !== null) this.#emit(...readiness.noteOccupied(occupied, excluded));

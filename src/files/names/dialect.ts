@@ -1,4 +1,5 @@
 /** What hb knows about the configuration language of one server. */
+import type { Site } from "../../model/mod.ts";
 
 /**
  * An `include` is read as configuration, and a `list` as HAProxy's list of certificates. The server
@@ -33,4 +34,5 @@ export interface Dialect {
   readonly rootOption?: string;
   readonly rootOf: (main: string) => string;
   readonly parse: (text: string, bases: Bases) => readonly Reference[];
+  readonly sitesIn?: (text: string, bases: Bases) => readonly Site[];
 }

@@ -4,7 +4,8 @@
  */
 import { dirname, resolve } from "node:path";
 import type { Bases, Dialect, Reference, Role } from "./dialect.ts";
-import { parseBind } from "./zone_files.ts";
+import { haproxySites, httpdSites, nginxSites } from "./sites.ts";
+import { parseBind, zonesIn } from "./zone_files.ts";
 
 const TOKEN = /"(?:\\.|[^"\\\n])*"|'[^'\n]*'|#.*|[\n;{}]|(?:\$\{\w+\}|[^\s;{}])+/g;
 
@@ -40,6 +41,7 @@ const NGINX: Dialect = {
   mains: ["/etc/nginx/nginx.conf"],
   fileOption: "-c",
   rootOf: dirname,
+  sitesIn: (text) => nginxSites(statementsOf(text, ";{}")),
   parse: byFirstWord(";{}", [
     ["include", /^include$/],
     ["certificate", /^(\w+_)?ssl_certificate$/],
@@ -57,6 +59,7 @@ const HTTPD: Dialect = {
   fileOption: "-f",
   rootOption: "-d",
   rootOf: (main) => dirname(main).replace(/\/conf$/, ""),
+  sitesIn: (text) => httpdSites(statementsOf(text, "\n")),
   parse: byFirstWord("\n", [
     ["include", /^Include(Optional)?$/i],
     ["certificate", /^SSLCertificateFile$/i],
@@ -103,6 +106,7 @@ const HAPROXY: Dialect = {
   fileOption: "-f",
   rootOption: "-C",
   rootOf: () => "/",
+  sitesIn: (text) => haproxySites(statementsOf(text, "\n")),
   parse: (text, bases) =>
     statementsOf(text, "\n").flatMap((words) =>
       words.flatMap((word, at) => {
@@ -129,6 +133,7 @@ const BIND: Dialect = {
   takesOperand: true,
   rootOf: dirname,
   parse: parseBind,
+  sitesIn: zonesIn,
 };
 
 /** By the name of the program. */

@@ -1,7 +1,7 @@
 /** Derives the files that a server's configuration names: includes, certificates and keys. */
 import { basename, dirname, resolve } from "node:path";
 import { MAX_FILES } from "../file_listing.ts";
-import { optionsAmong } from "../../model/mod.ts";
+import { optionsAmong, type Site } from "../../model/mod.ts";
 import type { Bases, Dialect, Reference, Role } from "./dialect.ts";
 import { DIALECTS, parseCertificateList } from "./directives.ts";
 import { FileTrust } from "../file_trust.ts";
@@ -25,6 +25,7 @@ export interface NamedFiles {
   readonly includes: readonly string[];
   /** Every name in the configuration. It is trusted if only root could have written it. */
   readonly uses: readonly (Reference & Pick<NamedFile, "isTrusted" | "namedBy">)[];
+  readonly sites: readonly (Site & { readonly namedBy: string })[];
 }
 
 export const isKnownServer = ([program = ""]: readonly string[]): boolean =>
@@ -42,12 +43,13 @@ export async function findNamedFiles(
   const dialect = DIALECTS.get(basename(command[0] ?? ""));
   // The names in a configuration for a chroot are not the host's.
   const isConfined = dialect?.takesOperand && command.includes("-t");
-  if (dialect === undefined || isConfined) return { files: [], includes: [], uses: [] };
+  if (dialect === undefined || isConfined) return { files: [], includes: [], uses: [], sites: [] };
   const [root] = valuesOf(dialect.rootOption, command);
   const bases = new Map(root === undefined ? [] : [["root", root]]);
   const found = new Map<string, NamedFile>();
   const includes = new Set<string>();
   const uses: NamedFiles["uses"][number][] = [];
+  const sites: NamedFiles["sites"][number][] = [];
   // Users' files come last, or they could hide root's files by naming them first.
   const postponed: (() => Promise<void>)[] = [];
   const trust = new FileTrust(host);
@@ -74,6 +76,9 @@ export async function findNamedFiles(
       if (found.has(path)) continue;
       if (found.size > MAX_FILES) host.fail(TOO_MANY_NAMES);
       found.set(path, { path, role, namedBy, isTrusted });
+      for (const site of dialect.sitesIn?.(text, bases) ?? []) {
+        sites.push({ ...site, namedBy: path });
+      }
       if (isTrusted && await trust.test(path)) await note(parse(path, text, bases), true, path);
       else postponed.push(() => note(parse(path, text, bases), false, path));
     }
@@ -104,7 +109,7 @@ export async function findNamedFiles(
     if (given.length > 0 || found.size === 0) await follow({ role: "include", pattern }, true);
   }
   for (const read of postponed) await read();
-  return { files: [...found.values()], includes: [...includes], uses };
+  return { files: [...found.values()], includes: [...includes], uses, sites };
 }
 
 const isFollowed = ({ role }: Reference): boolean => role === "include" || role === "list";

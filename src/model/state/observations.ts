@@ -1,6 +1,6 @@
 /**
  * Observations: facts about a host that matter only in comparison with the other nodes, namely its
- * ports, its firewall, its files, its sites' pages and its disks. The planner reads only the disks.
+ * ports, its firewall, its routes, its files, its sites and its disks. The planner reads only the disks.
  */
 import * as v from "valibot";
 import type { NodeName, ResourceId } from "../names.ts";
@@ -16,6 +16,7 @@ import {
 } from "../schema.ts";
 import { VERSION_VECTOR_SCHEMA } from "./deployment.ts";
 import { DISK_SCHEMA } from "./disk.ts";
+import { SITE_ANSWERS_SCHEMA } from "./sites.ts";
 
 const RESOURCE_PORT = {
   resource: brandedNameSchema<ResourceId>(),
@@ -90,13 +91,13 @@ const WIDE_PREFIX = v.object({
 });
 export interface WidePrefix extends Infer<typeof WIDE_PREFIX> {}
 
-const PAGE_TRIAL = v.object({
+const DEFAULT_ROUTE = v.object({
   resource: brandedNameSchema<ResourceId>(),
-  /** Null if the check passes. */
-  failure: v.nullable(LENGTH_LIMITED_TEXT_SCHEMA),
+  /** True if the route uses the virtual IP's interface, and false if the host has had none. */
+  isPresent: v.boolean(),
 });
-/** The result of an address's HTTP check on loopback. */
-export interface PageTrial extends Infer<typeof PAGE_TRIAL> {}
+/** The host's own default route for a virtual IP's clients. */
+export interface DefaultRoute extends Infer<typeof DEFAULT_ROUTE> {}
 
 export const OBSERVATIONS_SCHEMA = v.object({
   ports: v.array(SERVICE_PORT),
@@ -116,8 +117,10 @@ export const OBSERVATIONS_SCHEMA = v.object({
   absentPaths: v.optional(v.array(LENGTH_LIMITED_TEXT_SCHEMA)),
   /** Absent if empty. */
   widePrefixes: v.optional(v.array(WIDE_PREFIX)),
-  /** A page is omitted if its state is unknown. Absent if empty. */
-  pages: v.optional(v.array(PAGE_TRIAL)),
+  /** Absent if empty. */
+  sites: v.optional(v.array(SITE_ANSWERS_SCHEMA)),
+  /** A route is omitted if it may come and go with the address. Absent if empty. */
+  routes: v.optional(v.array(DEFAULT_ROUTE)),
   /** Absent if they are unknown, or if no resource can mount one. */
   disks: v.optional(v.array(DISK_SCHEMA)),
   /** Describes each limit or error that left the observations incomplete. */

@@ -11,6 +11,7 @@ import {
   type Millis,
   type NodeName,
   type ResourceId,
+  type SiteInterest,
 } from "../../../src/model/mod.ts";
 import type {
   RawAgentRunResult,
@@ -68,6 +69,8 @@ export class SimulatedCluster {
   events = 0;
   readonly hosts = new Map<NodeName, SimulatedHost>();
   readonly daemons = new Map<NodeName, SimulatedDaemon>();
+  /** The sites that each node's engine wants requested. */
+  readonly siteInterests = new Map<NodeName, SiteInterest>();
   readonly names: readonly NodeName[];
   /** Maps the name of each cloned host to the node whose identity it duplicates. */
   readonly clones = new Map<NodeName, NodeName>();
@@ -386,6 +389,8 @@ export class SimulatedCluster {
         return this.external.execute(name, daemon, effect);
       case "verifyReadiness":
         return this.readiness.verify(name, daemon, effect.resources);
+      case "watchSites":
+        return void this.siteInterests.set(name, effect.interest);
       case "scanFiles":
       case "cleanUp":
         // Simulated hosts have no files or disks.

@@ -1,5 +1,5 @@
 /** The README's command on different web servers, which share one pair of hosts. */
-import { assert, assertEquals, assertNotMatch, assertStringIncludes } from "@std/assert";
+import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { setTimeout as delay } from "node:timers/promises";
 import { runOrThrow } from "../../../src/cli/demo/lab/command.ts";
 import type { VethLink } from "../../../src/cli/demo/lab/veth_link.ts";
@@ -96,11 +96,27 @@ async function preferNamedSite(pair: Pair): Promise<void> {
   await serve(pair, NO_NAMED_SITE);
   await expectExit(pair.setup(DRY_RUN), 0, /will use http:\/\/[\d.]+\//, /weak .*old.* status 502/);
   await clusterSite(pair, NAMED_SITE, async () => {
-    const [n1] = pair.nodes;
-    await n1.shell("hb set resource.nginx.check.host --unset");
-    const [, command = ""] = /default page.*run: (.*)/.exec(await n1.shell("hb check")) ?? [];
-    assertEquals(command, `hb set resource.nginx.check.host ${SITE_NAME}`);
-    assertNotMatch(await n1.shell(`${command} && hb check`), /default page/);
+    const { active, standby } = pair;
+    const write = (root: string) =>
+      active.write(
+        "/etc/nginx/conf.d/docs.conf",
+        `server { listen 80; server_name docs.test; root ${root}; }`,
+      );
+    const deploy = () => active.run("hb deploy nginx --yes");
+    const statusesAre = (pattern: RegExp) =>
+      pair.awaitStatuses(`${pattern}`, (all) => all.every(({ output }) => pattern.test(output)));
+    // No check names this site, and its pages are on one node.
+    await active.shell("mkdir /srv/docs; echo docs >/srv/docs/index.html");
+    await write("/srv/docs");
+    await expectExit(deploy(), 0);
+    await statusesAre(/Site fails: nginx .*docs\.test.* 404/);
+    await expectExit(active.run("hb standby"), 1, /docs\.test.*Nothing was changed/);
+    await standby.shell("mkdir /srv/docs; echo docs >/srv/docs/index.html");
+    await statusesAre(/^CLUSTER OK/);
+    await write("/srv/typo");
+    await expectExit(deploy(), 1, /a site answered before the reload.*docs\.test/);
+    await pair.shell("curl -fsS --noproxy '*' -H 'Host: docs.test' 127.0.0.1");
+    await pair.shell("rm /etc/nginx/conf.d/docs.conf");
   });
 }
 

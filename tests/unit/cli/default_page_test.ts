@@ -1,11 +1,8 @@
 /** The choice between a web server's bare address and its named sites. */
 import { assertEquals } from "@std/assert";
-import { adviseOnDefaultPages } from "../../../src/cli/check/default_page.ts";
 import { strongestOf, tryChecks } from "../../../src/cli/setup/check_trial.ts";
-import { parseConfigOrAbort } from "../../../src/cli/ssh/failure.ts";
 import { RootShellHost } from "../../../src/cli/ssh/host.ts";
 import { asNodeName } from "../../../src/model/mod.ts";
-import { TWO_NODES } from "../../support/cluster_config.ts";
 
 const n1 = asNodeName("n1");
 const MANY = [..."abcdefgh"].map((one) => `${one}.test`).join(" ");
@@ -127,30 +124,5 @@ Deno.test("the virtual IP's site on another port beats only a name that may lead
     });
     const site = { hosts: [host], vip: "192.168.1.100", ports: [80, 443], files: ["/etc/nginx"] };
     assertEquals(strongestOf(await tryChecks(site))!.check.page!.host, expected, `${named} ${own}`);
-  }
-});
-
-Deno.test("hb check offers a name only if the default server is no site", async () => {
-  const config = parseConfigOrAbort(`[cluster]
-name = "web"
-${TWO_NODES}
-[[group]]
-name = "web"
-members = ["vip", "nginx"]
-[[resource]]
-name = "vip"
-agent = "hb:vip"
-params = { address = "192.168.1.100/24" }
-[[resource]]
-name = "nginx"
-agent = "systemd:nginx"
-compare = ["/etc/nginx"]
-check = { http = "http://[vip]/" }
-`);
-  for (const one of CASES) {
-    const [line] = await adviseOnDefaultPages(config, n1, {
-      runTool: (argv) => Promise.resolve({ status: 0, output: reply(one, argv.join(" ")) }),
-    });
-    assertEquals(line?.split("check.host ")[1], one[1], one.join());
   }
 });

@@ -65,6 +65,7 @@ class DriverFixture {
       transferReceived: () => void this.log.push("transferReceived"),
       verifyReadiness: () => void this.log.push("verifyReadiness"),
       scanFiles: () => void this.log.push("scanFiles"),
+      watchSites: () => {},
       cleanUp: () => void this.log.push("cleanUp"),
       checkServices: () => void this.log.push("check services"),
       pingVirtualIps: () => void this.log.push("ping virtual IPs"),

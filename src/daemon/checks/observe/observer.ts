@@ -1,6 +1,6 @@
 /**
  * Gathers the facts for this node's observations: its listening sockets, its firewall, its files,
- * its sites' pages and the requirements that it lacks. Each has its own task, so that a hung mount
+ * its sites and the requirements that it lacks. Each has its own task, so that a hung mount
  * or firewalld delays nothing else.
  */
 import { getOrInsertComputed, ok, refuse } from "../../../base/mod.ts";
@@ -11,11 +11,13 @@ import {
   type ObservedHost,
 } from "../../../engine/node/mod.ts";
 import {
+  type DefaultRoute,
   type Disk,
   isIpAddressAgent,
   type Millis,
   type NodeName,
   type ResourceConfig,
+  type SiteInterest,
 } from "../../../model/mod.ts";
 import { isTryingFiles } from "../../../host/facts/deployment.ts";
 import { hasSystemd } from "../../../host/facts/host.ts";
@@ -37,14 +39,13 @@ import { ListenerScanner } from "./listeners.ts";
 import { LoadWatch } from "./load_watch.ts";
 import { findMissingRequirements } from "./requirements.ts";
 import { fileScanner } from "./scanner.ts";
-import { requestSitePages, sitesAmong } from "./site_pages.ts";
+import { SiteSurvey } from "./site_survey.ts";
 
 const INTERVAL: Millis = 10_000;
 /** The delay before the scan that confirms a new socket. */
 const RECHECK: Millis = 2000;
 /** Longer than a command waits for a verification, so that it never takes old sockets for new. */
 const REFRESH_LIMIT: Millis = 5000;
-const PAGE_INTERVAL: Millis = 5000;
 const FILE_INTERVAL: Millis = 60_000;
 /** The pause after a slow pass over the files is this many times as long as its cost. */
 const FILE_BACKOFF = 20;
@@ -94,11 +95,7 @@ export class HostObserver {
     "the check of required files",
     () => this.#update({ missing: refuse(BUG) }),
   );
-  readonly #pageTask = new PeriodicTask(
-    (isCancelled) => this.#requestPages(isCancelled),
-    "the check of the sites' pages",
-    () => this.#update({ pages: [] }),
-  );
+  readonly #sites = new SiteSurvey((sites) => this.#update({ sites }));
 
   constructor(
     private readonly self: NodeName,
@@ -107,19 +104,33 @@ export class HostObserver {
     private readonly requirements: () => readonly Requirement[] = () => [],
   ) {}
 
-  /** Adopts the resources and reports the sockets now, so that a planned move sees fresh facts. */
-  async refresh(resources: readonly ResourceConfig[]): Promise<void> {
+  /**
+   * Adopts the resources and reports the sockets now, so that a planned move sees fresh facts.
+   * @param isRequested a command waits for them, so the sites are requested too.
+   */
+  async refresh(resources: readonly ResourceConfig[], isRequested = false): Promise<void> {
     if (resources !== this.#resources) guard.run(PORT_SCAN, () => this.#configure(resources));
     this.#requirementTask.runNow();
     guard.run("the check of prefixes", () => this.#comparePrefixes());
     const scan = this.#listeners && this.#scanListeners(true);
-    await awaitWithTimeout(REFRESH_LIMIT, Promise.all([scan, this.#refreshFiles()]));
+    const sweep = isRequested && this.#sites.sweep();
+    await awaitWithTimeout(REFRESH_LIMIT, Promise.all([scan, sweep, this.#refreshFiles()]));
   }
 
   /** A pass in progress ends first. Otherwise a peer that keeps rejoining would cancel them all. */
   scanFiles(request: number): void {
     this.#scanRequest = request;
     this.#fileTask.runAfter(0);
+  }
+
+  watchSites(interest: SiteInterest): void {
+    this.#sites.noteInterest(interest);
+  }
+
+  noteRoutes(routes: readonly DefaultRoute[]): void {
+    if (JSON.stringify(routes) !== JSON.stringify(this.#facts.routes ?? [])) {
+      this.#update({ routes });
+    }
   }
 
   noteDisks(disks: readonly Disk[]): void {
@@ -152,12 +163,12 @@ export class HostObserver {
     this.#isClosed = true;
     for (const task of [this.#listenerTask, this.#firewallTask, this.#fileTask]) task.close();
     this.#requirementTask.close();
-    this.#pageTask.close();
+    this.#sites.close();
   }
 
   #configure(resources: readonly ResourceConfig[]): void {
     this.#resources = resources;
-    this.#pageTask.runNow();
+    this.#sites.configure(resources);
     const hasUnits = resources.some(({ agent }) => agent.class === "systemd") &&
       hasSystemd();
     this.#listeners = hasUnits ? new ListenerScanner(resources, run) : null;
@@ -184,13 +195,6 @@ export class HostObserver {
       );
       this.#update({ listeners: listeners ?? refuse(BUG) });
     });
-  }
-
-  async #requestPages(isCancelled: () => boolean): Promise<Millis> {
-    const sites = sitesAmong(this.#resources);
-    const pages = await requestSitePages(sites);
-    if (!isCancelled() && (sites.length > 0 || this.#facts.pages?.length)) this.#update({ pages });
-    return sites.length > 0 ? PAGE_INTERVAL : Infinity;
   }
 
   async #readFirewall(): Promise<Millis> {
@@ -241,7 +245,7 @@ export class HostObserver {
     const [resources, scanRequest] = [this.#resources, this.#scanRequest];
     const isComparing = resources.some(({ compare }) => compare !== undefined);
     const mounts = isComparing ? await clusterMounts(resources, runSlowly) : [];
-    const { cost, ...hashed } = await hashComparedFiles(resources, mounts, fileScanner, {
+    const { cost, sites, ...hashed } = await hashComparedFiles(resources, mounts, fileScanner, {
       isLoaded: async ({ id, agent }, seen) =>
         this.#loads.isLoaded(id, seen, ...await readLoadTimes(agent, runSlowly)),
     });
@@ -249,6 +253,7 @@ export class HostObserver {
     if (await isTryingFiles()) return RECHECK;
     if (isCancelled()) return Infinity;
     this.#update({ ...hashed, scanRequest });
+    this.#sites.noteScans(sites);
     if (!isComparing) return Infinity;
     if (scanRequest !== this.#scanRequest) return 0;
     const pause = FILE_BACKOFF * cost;

@@ -49,7 +49,7 @@ export async function runDnsCheck(
   const [server, start] = [{ host: address, port }, bootNow()];
   const silence = `no DNS response within ${formatMillis(timeout)}`;
   try {
-    const local = await exchange(server, thrice(...LOCAL_QUESTIONS), timeout, options);
+    const local = await exchangeDns(server, thrice(...LOCAL_QUESTIONS), timeout, options);
     if (local === null) {
       return stallSince(start, timeout) ?? { verdict: "failed", cause: "timeout", detail: silence };
     }
@@ -58,7 +58,7 @@ export async function runDnsCheck(
     }
     if (lookup === undefined) return passed(`DNS response ${local.code}`);
     const left = Math.max(0, timeout - millisBetween(start, bootNow()));
-    const found = await exchange(server, thrice(lookupOf(lookup)), left, options);
+    const found = await exchangeDns(server, thrice(lookupOf(lookup)), left, options);
     if (found === null) return stallSince(start, timeout) ?? wrong(`${silence} for ${lookup}`);
     return (found.code === "NOERROR" ? passed : wrong)(`DNS response ${found.code} for ${lookup}`);
   } catch (error) {
@@ -72,12 +72,13 @@ export async function runDnsCheck(
 
 interface DnsResponse {
   readonly code: string;
+  readonly packet: Uint8Array;
   /** Its source, if that is another address than the queried one. */
   readonly stranger?: string;
 }
 
 /** Sends the questions in turn, until one gets a response. */
-async function exchange(
+export async function exchangeDns(
   { host, port }: HealthCheckEndpoint,
   questions: readonly DnsQuestion[],
   timeout: Millis,
@@ -115,6 +116,6 @@ async function receive(
     const code = dnsResponseCode(packet, id);
     if (code === null) continue;
     const { hostname } = from as Deno.NetAddr;
-    return servers.has(hostname) ? { code } : { code, stranger: hostname };
+    return servers.has(hostname) ? { code, packet } : { code, packet, stranger: hostname };
   }
 }

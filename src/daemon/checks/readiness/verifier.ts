@@ -6,11 +6,13 @@ import { getOrInsertComputed } from "../../../base/mod.ts";
 import type { HostFacts, Requirement } from "../../../config/mod.ts";
 import {
   type ClusterConfig,
+  type DefaultRoute,
   type Disk,
   isSyntaxTest,
   type Millis,
   type NodeName,
   type ResourceConfig,
+  type SiteInterest,
 } from "../../../model/mod.ts";
 import {
   type EngineInput,
@@ -101,7 +103,7 @@ export class StartPrerequisiteVerifier {
     const [programs, disks] = await Promise.all([
       verifyAgentsAndRunPreflights(resources, this.host(), this.#closed.signal, runPreflight),
       this.#verifyStorage(resources, isRequested),
-      this.#observer.refresh(resources),
+      this.#observer.refresh(resources, isRequested),
     ]);
     this.#resources = resources;
     this.#interfaceFindings = this.#verifyInterfaces();
@@ -125,6 +127,14 @@ export class StartPrerequisiteVerifier {
 
   scanFiles(request: number): void {
     this.#observer.scanFiles(request);
+  }
+
+  watchSites(interest: SiteInterest): void {
+    this.#observer.watchSites(interest);
+  }
+
+  noteRoutes(routes: readonly DefaultRoute[]): void {
+    this.#observer.noteRoutes(routes);
   }
 
   noteDisks(disks: readonly Disk[]): void {

@@ -15,6 +15,7 @@ import {
   findFileDifferences,
   findMissedDeployments,
 } from "./file_comparison.ts";
+import { type FailingSite, findFailingSites } from "./sites.ts";
 
 export interface ClosedPort extends Omit<FirewallVerdict, "closedIn"> {
   /** The firewalld zone. */
@@ -26,6 +27,9 @@ export interface ClosedPort extends Omit<FirewallVerdict, "closedIn"> {
 /** Each list is absent if it is empty. */
 export interface NodeDifferences {
   readonly closedPorts?: readonly ClosedPort[];
+  readonly failingSites?: readonly FailingSite[];
+  /** The node `better` has a default route for the clients of this virtual IP. */
+  readonly missingRoutes?: readonly { readonly resource: ResourceId; readonly better: NodeName }[];
   /** A difference between two nodes is listed under the later one. */
   readonly differentFiles?: readonly FileDifference[];
   /** The node `other` has received a deployment that this node lacks. */
@@ -51,7 +55,8 @@ export function flawsAmong(
   node: NodeName,
   all: ReadonlyMap<NodeName, Observations>,
 ): readonly Flaw[] {
-  const { closedPorts = [], missedDeployments = [] } = differencesOf(node, all);
+  const { closedPorts = [], missedDeployments = [], failingSites = [], missingRoutes = [] } =
+    differencesOf(node, all);
   return [
     ...closedPorts.map(({ resource, port, protocol, openOn }): Flaw => (
       { kind: "portClosed", resource, node, detail: `${port}/${protocol}`, better: openOn }
@@ -59,13 +64,10 @@ export function flawsAmong(
     ...missedDeployments.map(({ resource, other, isPending }): Flaw => (
       { kind: isPending ? "deploymentPending" : "deploymentMissed", resource, node, better: other }
     )),
-    ...(all.get(node)?.pages ?? []).flatMap(({ resource, failure: detail }): Flaw | [] => {
-      const [better] =
-        [...all].find(([, { pages = [] }]) =>
-          pages.some((one) => one.resource === resource && one.failure === null)
-        ) ?? [];
-      return detail !== null && better ? { kind: "pageFails", resource, node, detail, better } : [];
-    }),
+    ...failingSites.map(({ resource, text: detail, better, isPending }): Flaw => (
+      { kind: isPending ? "sitePending" : "siteFails", resource, node, detail, better }
+    )),
+    ...missingRoutes.map((one): Flaw => ({ kind: "routeMissing", node, ...one })),
   ];
 }
 
@@ -154,7 +156,16 @@ export function differencesOf(
         )
       ).slice(0, 1).map(([other]) => ({ resource, other })),
   );
+  const failingSites = findFailingSites(own, all);
+  const missingRoutes = (own.routes ?? []).filter((one) => !one.isPresent).flatMap(({ resource }) =>
+    nodes.filter(([, { routes }]) =>
+      routes?.some((one) => one.resource === resource && one.isPresent)
+    )
+      .slice(0, 1).map(([better]) => ({ resource, better }))
+  );
   return {
+    ...failingSites.length > 0 && { failingSites },
+    ...missingRoutes.length > 0 && { missingRoutes },
     ...unloadedFiles.length > 0 && { unloadedFiles },
     ...missedDeployments.length > 0 && { missedDeployments },
     ...closedPorts.length > 0 && { closedPorts },

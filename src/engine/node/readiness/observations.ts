@@ -1,7 +1,7 @@
 /**
  * Builds this node's observations from the facts of its host and the observations of its peers.
  *
- * An occupied or closed port, a failing page and a missed deployment become flaws of the node. None
+ * An occupied or closed port, a failing site and a missed deployment become flaws of the node. None
  * excludes it, because a degraded service is better than none.
  */
 import { getOrInsertComputed, ok } from "../../../base/mod.ts";
@@ -39,7 +39,7 @@ import {
 } from "./host_facts.ts";
 import { type Generations, JoinScans } from "./join_scans.ts";
 import { explainOccupiedPort, isWildcard, portsInUse, zoneThatCloses } from "./ports.ts";
-import { SitePages } from "./site_pages.ts";
+import { comparableAmong, disputedIn, withoutCheckedPage } from "./sites.ts";
 
 const MAX_PORTS = 64;
 const MAX_GAPS = 8;
@@ -75,7 +75,14 @@ export class ObservationTracker {
   readonly #served = new Set<ResourceId>();
   readonly #files = new FileComparison();
   readonly #namedFiles = new FileComparison();
-  readonly #pages = new SitePages();
+  /** The resources whose sites this node compares, and the inputs from which that follows. */
+  #comparable: { ids: readonly ResourceId[]; config?: ClusterConfig; version?: number } = {
+    ids: [],
+  };
+  #interest: { readonly inputs: readonly unknown[]; readonly text: string } = {
+    inputs: [],
+    text: "[]",
+  };
   readonly #joinScans = new JoinScans();
   readonly #virtualIps = new Map<ResourceId, readonly VirtualIp[]>();
   readonly #seen = new Map<NodeName, Observations | undefined>();
@@ -183,6 +190,38 @@ export class ObservationTracker {
     return request === last ? [] : [{ kind: "scanFiles", request }];
   }
 
+  /** Follows the starts and stops of the servers. It must precede `settle`. */
+  noteServers(config: ClusterConfig, now: Instant): void {
+    const [{ version }, last] = [this.executor, this.#comparable];
+    if (version === last.version && config === last.config) return;
+    const ids = comparableAmong(config, () => this.executor.changesSince(0, now).resources);
+    const isSame = ids.join() === last.ids.join();
+    this.#comparable = { ids: isSame ? last.ids : ids, config, version };
+    this.#hasNews ||= !isSame;
+  }
+
+  /** Tells the daemon which sites to request, if that has changed. It must follow `settle`. */
+  watchSites(): readonly Effect[] {
+    const { ids } = this.#comparable;
+    const peers = ids.length === 0 ? [] : this.membership.onlinePeers
+      .flatMap((node) => this.#peerReport(node)?.observations ?? []);
+    const [inputs, last] = [[ids, this.#report, ...peers], this.#interest];
+    if (
+      inputs.length === last.inputs.length && inputs.every((one, at) => one === last.inputs[at])
+    ) {
+      return [];
+    }
+    const lists = new Map(this.#report?.sites?.map((one) => [one.resource, one]));
+    const entries = ids.map((id) => {
+      const list = lists.get(id);
+      return [id, list === undefined ? [] : disputedIn(list, peers)] as const;
+    });
+    this.#interest = { inputs, text: JSON.stringify(entries) };
+    return this.#interest.text === last.text
+      ? []
+      : [{ kind: "watchSites", interest: new Map(entries) }];
+  }
+
   /**
    * Updates the observations. Returns the reason for each resource whose port is occupied, or null
    * if nothing was to be updated. It needs no timer, because the daemon repeats the host's facts.
@@ -232,8 +271,12 @@ export class ObservationTracker {
         .filter(({ resource }) => resource === undefined || mayRun(resource)),
       ({ comparedPath = "" }) => obsoletePaths.has(comparedPath) ? "obsolete" : "needed",
     );
-    const pages = this.#pages.update(this.#host.pages ?? [], config, resources)
-      .filter(({ resource, failure }) => failure === null || mayRun(resource));
+    const comparable = new Set(this.#comparable.ids);
+    const sites = (this.#host.sites ?? []).filter(({ resource, answers }) =>
+      comparable.has(resource) && (answers.every((one) => !one?.fault) || mayRun(resource))
+    ).map((list) => withoutCheckedPage(list, resources));
+    const routes = (this.#host.routes ?? []).slice(0, MAX_PORTS)
+      .filter(({ resource, isPresent }) => isPresent || mayRun(resource));
     const isTruncated = Math.max(ports.length, firewall.length) > MAX_PORTS;
     this.#publish({
       ports: ports.slice(0, MAX_PORTS),
@@ -244,7 +287,8 @@ export class ObservationTracker {
         { scannedAfter: this.#joinScans.before(this.#host.scanRequest ?? 0) },
       ...widePrefixes.length > 0 && { widePrefixes: widePrefixes.slice(0, MAX_GAPS) },
       ...absentPaths.length > 0 && { absentPaths },
-      ...pages.length > 0 && { pages },
+      ...sites.length > 0 && { sites },
+      ...routes.length > 0 && { routes },
       ...disks && { disks },
       missing: needed.map(({ message }) => message),
       gaps: [

@@ -1,4 +1,4 @@
-/** Warnings of a firewall or a file that differs between the nodes. */
+/** Warnings of a firewall, a route, a site or a file that differs between the nodes. */
 import { shellCommand } from "../../../base/mod.ts";
 import {
   buildFirewallCmdArgv,
@@ -9,6 +9,7 @@ import { type Condition, conditionOf, type NodeName } from "../../../model/mod.t
 import type {
   ClosedPort,
   ClusterStatusSnapshot,
+  FailingSite,
   FileDifference,
 } from "../../../engine/node/mod.ts";
 import { countWithNoun } from "../format.ts";
@@ -27,6 +28,17 @@ export const warnOfDifferences = ({ nodes }: ClusterStatusSnapshot): readonly Co
           node: name,
           resource: port.resource,
         })
+      ),
+      ...(readiness?.failingSites ?? []).filter(({ isPending }) => !isPending).map((site) =>
+        conditionOf("site_fails", describeSite(name, site), { node: name, resource: site.resource })
+      ),
+      ...(readiness?.missingRoutes ?? []).slice(0, 1).map(({ resource, better }) =>
+        conditionOf(
+          "route_missing",
+          `Default route missing: ${better} has one for the clients of ${resource}, but ${name} ` +
+            `has none, so it cannot answer clients in other subnets. Add the route on ${name}`,
+          { node: name },
+        )
       ),
       ...[...byResource].map(([resource, files]) =>
         conditionOf("files_differ", describeFiles(name, resource, files), { node: name, resource })
@@ -70,6 +82,12 @@ export const warnOfDifferences = ({ nodes }: ClusterStatusSnapshot): readonly Co
       ),
     ];
   });
+
+function describeSite(node: NodeName, { resource, text, better, more }: FailingSite): string {
+  const others = more === 0 ? "" : `; also ${countWithNoun(more, "other site")}`;
+  return `Site fails: ${resource} answers worse on ${node} than on ${better} (${text}${others}). ` +
+    `Repair that on ${node}`;
+}
 
 function describeClosedPort(node: NodeName, closed: ClosedPort): string {
   const { resource, protocol, port, zone, openOn } = closed;

@@ -36,7 +36,15 @@ export const USES_NGINX = [
 export class SitesRig extends ServiceRig {
   readonly #health = new Map<string, Health>();
 
-  constructor({ nodes = 2, cluster = [] as string[], more = USES_NGINX, checksBlog = true } = {}) {
+  constructor(
+    {
+      nodes = 2,
+      cluster = [] as string[],
+      more = USES_NGINX,
+      checksBlog = true,
+      compares = false,
+    } = {},
+  ) {
     super({
       nodes,
       cluster,
@@ -45,7 +53,7 @@ export class SitesRig extends ServiceRig {
         vip: address(100),
         vip2: [...address(101), ...checksBlog ? [checkOn("[vip2]")] : []],
         vip6: address(102),
-        nginx: service("nginx", "[vip]"),
+        nginx: [...service("nginx", "[vip]"), ...compares ? ['compare = ["/etc/nginx"]'] : []],
         shop: service("Dummy", "127.0.0.1:8000"),
         blogger: service("anything", "127.0.0.1:8001"),
       },

@@ -1,0 +1,146 @@
+/**
+ * Compares the nodes' answers for each site (`model/state/sites.ts`).
+ *
+ * A health check requests one page, so a node can pass it while another site is broken there. A
+ * site that fails on all nodes means nothing, and one that answers worse than on another node is a
+ * fault of its node. That holds only if a standby works like the active node, so everything that
+ * runs beside the server must be stateless.
+ */
+import { getOrInsertComputed } from "../../../base/mod.ts";
+import {
+  areEqualAnswers,
+  type ClusterConfig,
+  colocatedUnits,
+  companionsOf,
+  isIpAddressAgent,
+  isStartedAndNotStopping,
+  isWorseAnswer,
+  type NodeName,
+  type NodeReport,
+  type Observations,
+  type ResourceConfig,
+  type ResourceId,
+  type ResourceReport,
+  type SiteAnswers,
+} from "../../../model/mod.ts";
+
+export interface FailingSite {
+  readonly resource: ResourceId;
+  /** Describes the site and its answer. */
+  readonly text: string;
+  readonly better: NodeName;
+  /** The number of further sites that answer worse. */
+  readonly more: number;
+  /** The answer has yet to repeat. */
+  readonly isPending?: true;
+}
+
+type Resources = NodeReport["resources"];
+
+/** Limits the requests that a lasting fault of many sites causes. */
+const MAX_DISPUTED = 4;
+
+/** A service that is starting or fails has its own warning, and explains a site's failure. */
+export function comparableAmong(
+  config: ClusterConfig,
+  read: () => Resources,
+): readonly ResourceId[] {
+  const subjects = getOrInsertComputed(SUBJECTS, config, subjectsOf);
+  const resources: Resources = subjects.size === 0 ? {} : read();
+  return [...subjects].filter(([, { needs, beside }]) =>
+    needs.every((id) => works(resources[id])) &&
+    beside.every((id) => works(resources[id]) || isAtRest(resources[id]))
+  ).map(([id]) => id);
+}
+
+const works = (report: ResourceReport | undefined): boolean =>
+  report !== undefined && isStartedAndNotStopping(report) && report.busy !== "start" &&
+  (report.check?.state ?? "passing") === "passing";
+
+const isAtRest = (report: ResourceReport | undefined): boolean =>
+  report?.state === "stopped" && report.busy === null && report.failcount === 0 && !report.retry;
+
+interface Subject {
+  readonly needs: readonly ResourceId[];
+  /** The other services that a server's sites may use. */
+  readonly beside: readonly ResourceId[];
+}
+
+const SUBJECTS = new WeakMap<ClusterConfig, ReadonlyMap<ResourceId, Subject>>();
+
+/** The stateless servers, and the addresses that declare a page. */
+function subjectsOf(config: ClusterConfig): ReadonlyMap<ResourceId, Subject> {
+  const isService = ({ agent }: ResourceConfig): boolean => !isIpAddressAgent(agent);
+  const subjectOf = (resource: ResourceConfig): Subject | null => {
+    const { id, stateless, check, compare } = resource;
+    if (isService(resource)) {
+      if (!stateless || (compare === undefined && check?.dns === undefined)) return null;
+      const tied = companionsOf(config, [id]);
+      const beside = config.resources.filter((one) => tied.has(one.id) && isService(one));
+      return areStateless(beside) ? { needs: [id], beside: beside.map((one) => one.id) } : null;
+    }
+    const needs = check?.http === undefined ? [] : (["primaries", "dependents"] as const)
+      .flatMap((side) => colocatedUnits(config, [id], side, ({ score }) => score > 0))
+      .flatMap(({ members }) => members).filter(isService);
+    return areStateless(needs) ? { needs: needs.map((one) => one.id), beside: [] } : null;
+  };
+  const candidates = config.resources.some(({ stateless }) => stateless) ? config.resources : [];
+  return new Map(candidates.flatMap((one) => {
+    const subject = subjectOf(one);
+    return subject === null ? [] : [[one.id, subject] as const];
+  }));
+}
+
+const areStateless = (services: readonly ResourceConfig[]): boolean =>
+  services.length > 0 && services.every(({ stateless }) => stateless);
+
+/** Where an address runs, its own check tests the page, and loopback may have another site. */
+export const withoutCheckedPage = (list: SiteAnswers, resources: Resources): SiteAnswers =>
+  list.basis === undefined && list.answers[0]?.fault &&
+    resources[list.resource]?.state !== "stopped"
+    ? { ...list, answers: [null] }
+    : list;
+
+const LISTS = new WeakMap<Observations, ReadonlyMap<ResourceId, SiteAnswers>>();
+
+function counterpartOf(list: SiteAnswers, peer: Observations): SiteAnswers["answers"] {
+  const other = getOrInsertComputed(
+    LISTS,
+    peer,
+    () => new Map(peer.sites?.map((one) => [one.resource, one])),
+  ).get(list.resource);
+  return other !== undefined && other.basis === list.basis ? other.answers : [];
+}
+
+/** The positions of the sites on which a peer disagrees. */
+export const disputedIn = (list: SiteAnswers, peers: readonly Observations[]): readonly number[] =>
+  peers.flatMap((peer) =>
+    counterpartOf(list, peer).flatMap((other, at) => {
+      const own = list.answers[at];
+      return own && other && !areEqualAnswers(own, other) ? at : [];
+    }).slice(0, MAX_DISPUTED)
+  );
+
+/** For each resource, the first site that answers worse on the node than on another. */
+export const findFailingSites = (
+  own: Observations,
+  all: ReadonlyMap<NodeName, Observations>,
+): readonly FailingSite[] =>
+  (own.sites ?? []).flatMap((list): FailingSite | [] => {
+    const peers = [...all].map(([name, peer]) => [name, counterpartOf(list, peer)] as const);
+    const worse = list.answers.flatMap((answer, at) => {
+      if (answer?.text === undefined) return [];
+      const [better] =
+        peers.find(([, { [at]: other }]) =>
+          other && !other.isNew && isWorseAnswer(answer, other)
+        ) ?? [];
+      return better === undefined ? [] : { text: answer.text, better, isNew: answer.isNew };
+    });
+    const proven = worse.filter(({ isNew }) => !isNew);
+    const [first = worse[0]] = proven;
+    return first === undefined ? [] : {
+      ...{ resource: list.resource, text: first.text, better: first.better },
+      more: Math.max(0, proven.length - 1),
+      ...proven.length === 0 && { isPending: true },
+    };
+  });
