@@ -146,8 +146,6 @@ export interface UnescapedCliIo {
   readonly answersOn: (address: string, port: number) => Promise<boolean>;
   /** Asks the user a yes/no question. Returns null if standard input is not a terminal. */
   readonly confirm: (question: string) => boolean | null;
-  /** The same, but also returns null if no answer comes within `limit` milliseconds. */
-  readonly confirmWithin: (question: string, limit: number) => Promise<boolean | null>;
   /**
    * Makes Ctrl-C call `act` instead of terminating hb. Returns a function that removes the handler.
    */
@@ -223,6 +221,5 @@ export const withControlCharsEscapedInOutput = (outside: UnescapedCliIo): CliIo 
   draw: (lines) => outside.print([lines].flat().map(escapeControlsExceptColours).join("\n")),
   tabulate: (lines) => outside.print(lines.map(printableInColumns).join("\n")),
   clear: () => outside.print(CLEAR),
-  confirmWithin: (question, limit) => outside.confirmWithin(escapeUnprintable(question), limit),
   confirm: (question) => outside.confirm(escapeUnprintable(question)),
 });

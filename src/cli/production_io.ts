@@ -20,7 +20,6 @@ import {
   CHILD_PROCESS_PATH_DIRS,
   collectHostFacts,
   compareWithFileOnDisk,
-  confirmWithin,
   createEditableTempFile,
   describeReadError,
   detectTerminal,
@@ -91,7 +90,6 @@ export const productionCliIo: UnescapedCliIo = {
   // SYN therefore counts as a failed connection attempt.
   answersOn: (address, port) => acceptsTcpConnection(address, port, 500),
   confirm: (question) => process.stdin.isTTY ? globalThis.confirm(question) : null,
-  confirmWithin,
   onInterrupt: (act) => {
     process.on("SIGINT", act);
     return () => void process.off("SIGINT", act);

@@ -101,7 +101,9 @@ async function runInstead(
   if ("edit" in outcome) {
     const { editConfigOnAllNodes } = await import("./config/change_config.ts");
     const forceChecks = given.operands.some((word) => word === "--force" || word === "-F");
-    steps.unshift(() => editConfigOnAllNodes({ ...outcome, forceChecks }, given, io));
+    steps.unshift(() =>
+      editConfigOnAllNodes({ ...outcome, forceChecks, isUnjudged: true }, given, io)
+    );
   }
   for (const step of steps) {
     const status = await step();

@@ -62,6 +62,5 @@ export {
   runFirewallCmdLazily,
   runHostUtilityLazily,
 } from "./on_demand.ts";
-export { confirmWithin } from "./process/prompt.ts";
 export { findUnloaded, readWorkers, type Workers } from "./process/workers.ts";
 export { leaveDirectory } from "./system/own_process.ts";

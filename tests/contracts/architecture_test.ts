@@ -105,7 +105,6 @@ Deno.test("only the modules host and daemon, and the code of hb demo, use Deno's
 Deno.test("the daemon does not use Deno.Command, whose children inherit real-time priority", () => {
   const interactive = [
     "src/host/process/editor.ts",
-    "src/host/process/prompt.ts",
     "src/host/process/root_shell.ts",
   ];
   const users = sources.filter(({ path, code }) =>

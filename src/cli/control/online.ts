@@ -3,6 +3,7 @@ import type { NodeName } from "../../model/mod.ts";
 import type { StatusDocument } from "../../views/status/mod.ts";
 import { describeMissingQuorum } from "../../views/status/mod.ts";
 import type { Command } from "../command.ts";
+import { postToDaemon } from "../daemon_client.ts";
 import {
   AWAIT_REQUEST_CLI_OPTIONS,
   type ControlRequestProgress,
@@ -10,7 +11,9 @@ import {
   WAITING_FOR_REQUEST_PROPAGATION,
 } from "./await_effect.ts";
 import { findServingFault, statelessUnitsOf } from "./serving_fault.ts";
-import { isAdministrator, nodeOf } from "./standby.ts";
+import { carryOut, type ProtectedOrder } from "./protected_order.ts";
+import { nodeOf } from "./standby.ts";
+import { isAdministrator } from "./verdict.ts";
 
 export const onlineCommand: Command = {
   name: "online",
@@ -20,21 +23,45 @@ export const onlineCommand: Command = {
     "NODE defaults to this node. Resources move back to the node only if auto_failback is\n" +
     "enabled.\n\n" +
     "The command waits until the node's stateless services have started and passed their health\n" +
-    "checks. It exits with 1 if one does not, or if a server's configuration test fails there.\n" +
-    "It only warns if the other nodes have the same fault, or are in standby.",
+    "checks. It exits with 1 if one does not, if a site fails only there, or if a server's\n" +
+    "configuration test fails there. It only warns if the other nodes have the same fault, or\n" +
+    "are in standby. If a failback leaves a service down, the node returns to standby.",
   examples: [{ args: "node2", purpose: "Take node2 out of standby" }],
   options: AWAIT_REQUEST_CLI_OPTIONS,
   run: statusDependentCommand((given, before, io) => {
     const node = nodeOf(given, before);
-    return {
-      what: `set ${node} online`,
+    const affects = statelessUnitsOf(before).map(({ name }) => name);
+    const what = `set ${node} online`;
+    const wasInStandby = before.snapshot.nodes.some(({ name, standby }) =>
+      name === node && standby
+    );
+    let hasSites = affects.length > 0 && isAdministrator(io);
+    const order: ProtectedOrder = {
+      what,
       path: "/control/online",
       body: { node },
       isLocal: node === before.madeBy,
       asked: `end of standby requested for ${node}`,
-      affects: statelessUnitsOf(before).map(({ name }) => name),
-      judge: (document) => judgeOnline(node, isAdministrator(io), document),
+      affects,
+      hasSequel: true,
+      judge: async (document) => {
+        const progress = judgeOnline(node, isAdministrator(io), document);
+        if (progress.kind !== "done" || progress.unconfirmed !== undefined || !hasSites) {
+          return progress;
+        }
+        // The sites could not be requested until their servers had started.
+        hasSites = false;
+        await postToDaemon(what, "/control/verify-readiness", {}, given, io);
+        return { ...progress, unconfirmed: `the sites of ${node} have not been compared` };
+      },
+      ...wasInStandby && {
+        undo: {
+          request: { path: "/control/standby", body: { node, force: true } },
+          text: `${node} is in standby again`,
+        },
+      },
     };
+    return carryOut(order, before, given, io);
   }),
 };
 

@@ -137,3 +137,18 @@ function promotionDelay(
   });
   return Math.max(0, ...delays ?? []);
 }
+
+/** Describes a stop or demotion of one of the resources that is running or planned. */
+export function findPendingStop(state: ClusterState, ids: ReadonlySet<string>): string | undefined {
+  const running = state.nodes.flatMap(({ name: node, resources }) =>
+    Object.entries(resources ?? {}).map(([resource, { busy: kind }]) => ({
+      resource,
+      node,
+      kind,
+    }))
+  );
+  const stop = [...running, ...computePlan(initialScheduleInput(state)).actions].find((one) =>
+    (one.kind === "stop" || one.kind === "demote") && ids.has(one.resource)
+  );
+  return stop && `${stop.resource} has yet to ${stop.kind} on ${stop.node}`;
+}

@@ -1,15 +1,19 @@
 /**
  * `hb reload`: makes a service reload its own configuration through its agent, without a restart.
  */
-import { isVirtualIp } from "../../model/mod.ts";
+import { isVirtualIp, type Millis } from "../../model/mod.ts";
 import { joinWithAnd } from "../../views/status/mod.ts";
 import type { Command } from "../command.ts";
 import { fetchActiveConfig } from "../config_file.ts";
 import { CONTROL_SOCKET_OPTION, fetchDaemonStatus, printCommandFailure } from "../daemon_client.ts";
+import { watchCheck } from "../deploy/service.ts";
 import { ExitCode } from "../exit_code.ts";
 import { formatDurationAsMsOrSeconds } from "../format.ts";
 import { nodesRunningResourceOperand, resolveResourceOperand } from "../target.ts";
 import { describeUnverified, reloadAndVerify } from "./verified_reload.ts";
+
+/** The old processes may still answer this long after a reload. */
+const SETTLE_TIME: Millis = 500;
 
 export const reloadCommand: Command = {
   name: "reload",
@@ -18,6 +22,7 @@ export const reloadCommand: Command = {
   details:
     "hb calls the agent's reload action; for systemd:nginx, that is systemctl reload nginx.\n" +
     "For nginx, httpd and HAProxy, it fails unless the server then starts new workers.\n" +
+    "It also fails if the health check does afterwards.\n\n" +
     "The resource must be running on this node. With --if-running, the command also succeeds\n" +
     "if it is not, so that one hook works on every node.\n\n" +
     "To make hb itself reload cluster.toml, run: systemctl reload hb",
@@ -79,6 +84,12 @@ export const reloadCommand: Command = {
       `${name} was reloaded on ${madeBy} after ${formatDurationAsMsOrSeconds(io.now() - start)}`,
     );
     if (reload.kind === "unverified") io.print(describeUnverified(name, reload.why));
+    const service = { config: active.value!, status: status.value, resource, target };
+    const check = await watchCheck(service, SETTLE_TIME, io);
+    if (check?.verdict === "failed") {
+      io.printError(`The health check of ${name} fails after the reload: ${check.detail}`);
+      return ExitCode.couldNot;
+    }
     if (others.length > 0) {
       io.print(`It runs on ${joinWithAnd(others)} too; run hb reload there`);
     }

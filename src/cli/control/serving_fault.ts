@@ -41,6 +41,8 @@ export function findServingFault(
     const faultOf = stateless.includes(unit) ? instanceFault : configurationFault;
     return unit.resources.flatMap((resource): readonly ServingFault[] => {
       const text = faultOf(resource, node);
+      const difference = text === null && differenceOf(resource, node);
+      if (difference) return [{ text: difference, isFatal: isNeeded, mayRecover: isNeeded }];
       const isBetter = (peer: NodeView): boolean =>
         !peer.standby && faultOf(resource, peer) === null;
       const isFatal = isNeeded && (peers.length === 0 || peers.some(isBetter));
@@ -69,4 +71,15 @@ function configurationFault({ id, agent }: ResourceView, node: NodeView): string
   return failed === undefined || knownProgramsOf(agent.type).length === 0
     ? null
     : `${node.name} is not ready to run ${id}: ${failed.reason}`;
+}
+
+/** Another node is known to do better. */
+function differenceOf({ id }: ResourceView, { name: node, readiness }: NodeView): string | null {
+  const site = readiness?.failingSites?.find(({ resource }) => resource === id);
+  const route = readiness?.missingRoutes?.find(({ resource }) => resource === id);
+  return site
+    ? describeFlaw({ kind: "siteFails", node, ...site, detail: site.text }).reason
+    : route
+    ? describeFlaw({ kind: "routeMissing", node, ...route }).reason
+    : null;
 }

@@ -12,6 +12,8 @@ import { describeFirstHealthCheckInState } from "./check_outcome.ts";
 import { progressIfDraining } from "./drain_progress.ts";
 import { awaitSamples, progressInPlace } from "./database_restart.ts";
 import { restartRequestsIn } from "./restart_requests.ts";
+import { carryOut, type ProtectedOrder } from "./protected_order.ts";
+import { isAdministrator, workingIn } from "./verdict.ts";
 import type { Command } from "../command.ts";
 import {
   AWAIT_REQUEST_CLI_OPTIONS,
@@ -59,7 +61,8 @@ export const startCommand: Command = {
     'setting target_role = "stopped" in cluster.toml.',
   examples: [{ args: "web", purpose: "Start all members of the group web" }],
   options: AWAIT_REQUEST_CLI_OPTIONS,
-  run: statusDependentCommand(({ operands: [name = ""] }, before) => {
+  run: statusDependentCommand((given, before, io) => {
+    const [name = ""] = given.operands;
     const target = resolveResourceOperand(name, before);
     if (
       target !== null && !hasTargetRoleStopped(target) &&
@@ -68,18 +71,30 @@ export const startCommand: Command = {
       // The resource is already running, but send the start request anyway. An unreachable node may
       // have stored an earlier `hb stop`, which this request overrides.
       const failing = describeFirstHealthCheckInState("failing", [name], before);
+      const works = workingIn(before).map(({ id }) => id);
+      const isBroken = isAdministrator(io) && failing !== null &&
+        !target.resources.every(({ id }) => works.includes(id));
       const text = `${describeRunning(target, before)} already${
         failing === null ? "" : `, but ${failing}`
       }`;
-      return { ...buildResourceControlRequest(name, "start"), code: ExitCode.done, text };
+      const code = isBroken ? ExitCode.couldNot : ExitCode.done;
+      return { ...buildResourceControlRequest(name, "start"), code, text };
     }
-    return {
+    const order: ProtectedOrder = {
       ...buildResourceControlRequest(name, "start"),
       asked: `start requested for ${name}`,
       affects: [name],
       needsChecks: true,
       judge: (document) => startRequestProgressOf(name, document),
+      // A start can displace another service.
+      ...target !== null && hasTargetRoleStopped(target) && {
+        undo: {
+          request: buildResourceControlRequest(name, "stop"),
+          text: `${name} is stopped again`,
+        },
+      },
     };
+    return carryOut(order, before, given, io);
   }),
 };
 
@@ -108,7 +123,7 @@ export const restartCommand: Command = {
     }
     if (target !== null) await awaitSamples(target, before, io);
     let [isRolling, isInPlace] = [false, false];
-    return {
+    const order: ProtectedOrder = {
       ...buildResourceControlRequest(name, "restart"),
       asked: `restart requested for ${name}`,
       affects: [name],
@@ -124,6 +139,7 @@ export const restartCommand: Command = {
         return judgeRestart(name, before, document, isRolling);
       },
     };
+    return await carryOut(order, before, given, io);
   }),
 };
 

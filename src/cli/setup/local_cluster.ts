@@ -101,6 +101,7 @@ export function prepareConfigCommitStep(
           hasWarned: true,
           hasPreviewed: isShown,
           lacksForce: true,
+          isUnjudged: true,
           edit: (current) =>
             current === cluster.text
               ? ok(text)

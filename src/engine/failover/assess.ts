@@ -12,7 +12,6 @@
  *
  * Both plans assume that the node is known to be off. `missing_proof.ts` checks that assumption.
  */
-import { resourceIdWithoutInstanceNumber } from "../executor/mod.ts";
 import { getOrInsertComputed } from "../../base/mod.ts";
 import {
   backingsOf,
@@ -20,7 +19,6 @@ import {
   type ClusterNodeState,
   type ClusterState,
   colocationClosureOf,
-  isMember,
   isWitness,
   type NodeName,
   type ResourceId,
@@ -28,10 +26,12 @@ import {
   type UnitName,
 } from "../../model/mod.ts";
 import {
-  configuredInstancesOf,
   type PlacementDecision,
   type PredictedPlanAndOutcome,
-  predictPlanOutcomeInStages,
+  projectInStages,
+  providersOf,
+  type RunningService,
+  servicesIn,
   takeoverFlawsOf,
 } from "../scheduler/mod.ts";
 import {
@@ -55,15 +55,6 @@ import {
   resourcesExcludedFromNode,
 } from "../node/mod.ts";
 
-/** A resource that must stay available after a failover, and whether it must be promoted. */
-interface Service {
-  readonly unit: Unit;
-  readonly id: ResourceId;
-  readonly promoted: boolean;
-  /** The stateless services that now run beside it. An address without them serves no site. */
-  readonly needs?: readonly ResourceId[];
-}
-
 /**
  * Computes whether each running resource could fail over. The generator yields between planning
  * stages, so that the caller can do other work.
@@ -71,11 +62,12 @@ interface Service {
 export function* assessFailoverReadiness(
   input: FailoverInput,
 ): Generator<void, FailoverReadinessView> {
-  const services = servicesIn(input);
+  const services = servicesIn(input.view.units, input.cluster);
+  const active = new Set(services.flatMap((one) => providersOf(one, input.cluster)));
   const units: UnitFailoverPrediction[] = [];
   for (const node of input.cluster.nodes) {
     // hb does not manage the resources of a node in maintenance.
-    if (node.standing === "maintenance" || !services.some((one) => provides(node, one))) continue;
+    if (node.standing === "maintenance" || !active.has(node.name)) continue;
     const predictions = yield* assessLoss(node.name, services, input);
     units.push(...withMissingProof(node.name, predictions, input));
     yield;
@@ -83,40 +75,9 @@ export function* assessFailoverReadiness(
   return { units };
 }
 
-function servicesIn(
-  { view: { units }, cluster: { config, nodes } }: FailoverInput,
-): Service[] {
-  const instances = Map.groupBy(
-    configuredInstancesOf(config).map(({ resource }) => resource.id),
-    resourceIdWithoutInstanceNumber,
-  );
-  return units.flatMap((unit) => {
-    const ids = unit.members.flatMap(({ id }) => instances.get(id) ?? []);
-    const inRole = (promoted: boolean): Service[] =>
-      ids.map((id) => ({ unit, id, promoted })).filter((one) => providerOf(one, nodes) !== null);
-    const promoted = unit.clone?.meta.promotable ? inRole(true) : [];
-    if (unit.clone !== null) return promoted.length > 0 ? promoted : inRole(false);
-    const bound = backingsOf(unit.name, config).filter(({ role }) => role !== "neighbor");
-    return inRole(false).map((one) => {
-      const { resources } = nodes.find((node) => provides(node, one)) as ClusterNodeState;
-      const needs = bound.map(({ id }) => id).filter((id) => resources?.[id]?.state === "started");
-      return { ...one, needs };
-    });
-  });
-}
-
-function provides(node: ClusterNodeState, { id, promoted, needs = [] }: Service): boolean {
-  const report = node.resources?.[id];
-  return isMember(node) && report?.state === "started" && (report.promoted || !promoted) &&
-    needs.every((one) => node.resources?.[one]?.state === "started");
-}
-
-const providerOf = (service: Service, nodes: readonly ClusterNodeState[]): NodeName | null =>
-  nodes.find((node) => provides(node, service))?.name ?? null;
-
 function* assessLoss(
   lost: NodeName,
-  services: readonly Service[],
+  services: readonly RunningService[],
   input: FailoverInput,
 ): Generator<void, readonly UnitFailoverPrediction[]> {
   const hypothetical = clusterStateAfterNodeLoss(lost, input);
@@ -132,7 +93,7 @@ function* assessLoss(
   yield;
   const loss = new Loss(lost, input, actual);
   const affected = services.filter((one) =>
-    missing.has(one) || providerOf(one, hypothetical.nodes) === null
+    missing.has(one) || providersOf(one, hypothetical).length === 0
   );
   const stranded = loss.explain(new Set([...missing.difference(pinned)].map(({ unit }) => unit)));
   return [...Map.groupBy(affected, ({ unit }) => unit)].map(
@@ -142,7 +103,7 @@ function* assessLoss(
       if (obstacles !== undefined) return { ...entry, to: null, state: "impossible", obstacles };
       const moved = own.find((one) => !missing.has(one));
       const to = moved &&
-        input.cluster.nodes.find(({ name }) => name === providerOf(moved, actual.outcome.nodes));
+        input.cluster.nodes.find(({ name }) => name === providersOf(moved, actual.outcome)[0]);
       return to === undefined ? { ...entry, to: null, state: "pinned", obstacles: [] } : {
         ...entry,
         to: to.name,
@@ -155,33 +116,16 @@ function* assessLoss(
   );
 }
 
-const missingIn = ({ nodes }: ClusterState, services: readonly Service[]): readonly Service[] =>
-  services.filter((one) => providerOf(one, nodes) === null);
-
-/**
- * The maximum number of consecutive plans that are computed for one simulated node failure. One
- * plan is not enough: some starts and promotions are planned only after their prerequisites have
- * finished.
- */
-const MAX_PLANS = 4;
-
-/**
- * Simulates up to `MAX_PLANS` consecutive plans. It stops early once all resources in `services`
- * run, or when a plan has no actions. Returns the last plan and the resulting cluster state.
- */
-function* project(
+const missingIn = (
   state: ClusterState,
-  services: readonly Service[],
-): Generator<void, PredictedPlanAndOutcome> {
-  let projection = yield* predictPlanOutcomeInStages(state);
-  for (let plans = 1; plans < MAX_PLANS; plans++) {
-    const { transition, outcome } = projection;
-    if (transition.actions.length === 0 || missingIn(outcome, services).length === 0) break;
-    yield;
-    projection = yield* predictPlanOutcomeInStages(outcome);
-  }
-  return projection;
-}
+  services: readonly RunningService[],
+): readonly RunningService[] => services.filter((one) => providersOf(one, state).length === 0);
+
+const project = (
+  state: ClusterState,
+  services: readonly RunningService[],
+): Generator<void, PredictedPlanAndOutcome> =>
+  projectInStages(state, (outcome) => missingIn(outcome, services).length === 0);
 
 function stateOf(
   unit: Unit,

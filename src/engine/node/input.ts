@@ -152,9 +152,8 @@ export type AdminOrAgentRequest =
     readonly kind: "standby";
     readonly node: NodeName;
     readonly on: boolean;
+    /** Refuses the command if any service would stop. */
     readonly keepServices?: boolean;
-    /** Refuses to stop a service that an offline node could take over later. */
-    readonly keepLastCopy?: boolean;
   }
     & Expiring
     & Forced
@@ -257,6 +256,8 @@ interface FromAgent {
 
 export interface BanRequest extends BanScope, Expiring, Forced, FromAgent {
   readonly kind: "ban";
+  /** Refuses the command if any service would stop. */
+  readonly keepServices?: boolean;
   readonly name: string;
   /**
    * The ID of the ban. If null, hb generates the ID `cli-ban-RESOURCE-on-NODE`, and the ban must

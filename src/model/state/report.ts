@@ -360,7 +360,7 @@ export const NODE_REPORT_SCHEMA = v.object({
   externalChecks: v.optional(STANDBY_HEALTH_CHECK_REPORT_SCHEMA),
   /** Absent if no node may stand in for this one. */
   standIns: v.optional(v.array(STAND_IN_OFFER_SCHEMA)),
-  /** The node has yet to store or refuse an `hb standby --keep-services`. */
+  /** The node has yet to store or refuse a standby or ban with `keepServices`. */
   isJudging: v.optional(v.boolean()),
   /** The node may have forgotten replica records; see `known_records.ts`. */
   lacksRecords: v.optional(v.boolean()),

@@ -64,7 +64,10 @@ Deno.test("if a resource is banned from every node, it stays stopped until a ban
   const rig = web();
   await hb(rig, N1, "ban web n2");
   await hb(rig, N1, "tool crm_resource -B -r web -N n3 --lifetime PT10S");
-  assertMatch(await hb(rig, N1, "ban web --for 1h"), /^\[0\].*No node left: web cannot run/);
+  assertMatch(
+    await hb(rig, N1, "ban web --for 1h --force"),
+    /^\[0\].*No node left: web cannot run/,
+  );
   rig.names.forEach((name) => rig.kill(name));
   rig.names.forEach((name) => rig.start(name));
   rig.run(4000);

@@ -120,20 +120,20 @@ Deno.test("a busy disk does not undo a standby that is meant to stop the service
   for (const first of ["standby n2", "maintenance on n2", "ban data n2"]) {
     const rig = pairWith({ atStop: "busy" });
     assertMatch(await hb(rig, n1, first), /^\[0\]/);
-    assertMatch(await hb(rig, n1, "standby n1"), /^\[0\]/, first);
+    assertMatch(await hb(rig, n1, "standby n1 --force"), /^\[0\]/, first);
     assertEquals(placesIn(rig), []);
   }
   for (const resource of ["data", "ledger"]) {
     const location = `[[location]]\nresource = "${resource}"\nnode = "n2"\nscore = "-INFINITY"`;
     const rig = pairWith({ atStop: "busy" }, {}, [location]);
-    assertMatch(await hb(rig, n1, "standby n1"), /^\[0\]/, resource);
+    assertMatch(await hb(rig, n1, "standby n1 --force"), /^\[0\]/, resource);
     assertEquals(placesIn(rig), []);
   }
 });
 
 Deno.test("a busy disk does not undo a concurrent standby of all nodes", async () => {
   const rig = pairWith({ atStop: "busy" });
-  await Promise.all([n2, n1].map((name) => hb(rig, name, `standby ${name}`)));
+  await Promise.all([n2, n1].map((name) => hb(rig, name, `standby ${name} --force`)));
   assertEquals(placesIn(rig), []);
 });
 

@@ -10,6 +10,8 @@ import { clusterConfig, type ClusterShape } from "../../support/cluster_config.t
 import { Rig } from "../engine/node/rig.ts";
 import type { SimulatedDaemon } from "../../sim/cluster/cluster.ts";
 import { configTextOf } from "../../sim/cluster/config_distribution.ts";
+import { exited } from "../engine/executor/executor_rig.ts";
+import { ServiceRig } from "../engine/node/service_rig.ts";
 import { engineOf, hb } from "./simulated_cluster.ts";
 
 const [n1, n2] = [asNodeName("n1"), asNodeName("n2")];
@@ -177,4 +179,25 @@ Deno.test("without quorum, a --dry-run change of a health check succeeds, and wa
   for (const name of rig.names.slice(1)) rig.crash(name);
   rig.run(5000);
   assertMatch(await hb(rig, n1, `${setPort(81)} --dry-run`), /^\[0\].*not tried: .*no quorum/s);
+});
+
+Deno.test("a change fails if its restart leaves the service down, and names the rollback", async () => {
+  for (
+    const [line, isBroken, result] of [
+      ["set resource.app.params.fake new", false, /^\[0\]/],
+      [
+        "set resource.app.params.fake new",
+        true,
+        /^\[1\][^]*web is not running[^]*hb config rollback/,
+      ],
+      ["set resource.app.params.fake new --force", true, /^\[0\]/],
+      ["set resource.app.target_role stopped", true, /^\[0\]/],
+    ] as const
+  ) {
+    const rig = new ServiceRig({ nodes: 2, groups: ["web: vip app"], resource: { app: [AGENT] } })
+      .boot();
+    rig.agent = (_, { action, resource }) =>
+      isBroken && action === "start" && resource.id === "app" ? exited(1, "bad value") : null;
+    assertMatch(await hb(rig, rig.names[0]!, line), result, line);
+  }
 });

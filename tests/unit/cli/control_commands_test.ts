@@ -58,7 +58,7 @@ Deno.test("hb standby defaults to the local node and waits until its resources h
   const { code, printed, requests } = await order("standby", { documents });
   assertEquals(code, 0);
   assertEquals(printed, ["n1 is in standby after 0.1 s; web now runs on n2 (vip, nginx)"]);
-  assertEquals(requests, [{ kind: "standby", node: n1, on: true }]);
+  assertEquals(requests, [{ kind: "standby", node: n1, on: true, keepServices: true }]);
 });
 
 const strandedBeside = (peer: Partial<NodeView>) =>
@@ -73,7 +73,9 @@ const strandedBeside = (peer: Partial<NodeView>) =>
   });
 
 Deno.test("hb standby reports the resources that can no longer run on any node", async () => {
-  const { code, printed } = await order("standby n1", { documents: [onN1, strandedBeside(set)] });
+  const { code, printed } = await order("standby n1 --force", {
+    documents: [onN1, strandedBeside(set)],
+  });
   assertEquals(code, 0);
   assertEquals(printed, [
     "n1 is in standby after 0 ms; web is not running: no node may run it; " +
@@ -86,7 +88,7 @@ Deno.test("hb standby fails and ends the standby if the successor is lost meanwh
   const { code, requests } = await order("standby n1", { documents });
   assertEquals(code, 1);
   assertEquals(requests, [
-    { kind: "standby", node: n1, on: true },
+    { kind: "standby", node: n1, on: true, keepServices: true },
     { kind: "standby", node: n1, on: false },
   ]);
 });

@@ -132,7 +132,6 @@ export function fakeIo(scene: FakeIoSetup = {}): FakeIo {
     findProcesses: () => Promise.resolve([]),
     answersOn: () => Promise.resolve(false),
     confirm: () => null,
-    confirmWithin: () => Promise.resolve(null),
     onInterrupt: () => () => {},
     getText: () => Promise.resolve(refuse("no route to host")),
     runTool: () => Promise.resolve({ status: 127, output: "there is no such program" }),

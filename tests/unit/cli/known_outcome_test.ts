@@ -107,7 +107,7 @@ Deno.test("hb start, move, restart and standby report it if the service fails it
   const failing = "the health check of nginx fails on n\\d .*HTTP status 502";
   const expect = async (line: string, pattern: string): Promise<void> =>
     assertMatch(await hb(rig, n2, line), new RegExp(`^${pattern}.*${failing}`, "s"), line);
-  await expect("start web", "\\[0\\] web runs on .* already, but ");
+  await expect("start web", "\\[1\\] web runs on .* already, but ");
   await expect("move web", "\\[1\\] web now runs on");
   await expect("restart web", "\\[1\\] web has restarted");
   await hb(rig, n2, "stop web");

@@ -260,7 +260,13 @@ Deno.test("hb standby and hb maintenance on accept a time limit with --for, and 
   assertEquals(requests, [{ kind: "maintenance", on: true, node: null, lasts: 5_400_000 }]);
   const standby = await order("standby n2 --for 30m", { documents: [running, set] });
   assertEquals(standby.printed, ["n2 is in standby after 0 ms; this setting expires in 30m"]);
-  assertEquals(standby.requests, [{ kind: "standby", on: true, node: n2, lasts: 1_800_000 }]);
+  assertEquals(standby.requests, [{
+    kind: "standby",
+    on: true,
+    node: n2,
+    lasts: 1_800_000,
+    keepServices: true,
+  }]);
   for (const typed of ["maintenance off --for 1h", "standby n2 --for soon", "standby --for 0s"]) {
     assertEquals((await order(typed, { documents: [running] })).code, 64, typed);
   }

@@ -11,12 +11,14 @@
  *   of a backend (`backends.ts`).
  */
 import { getOrInsertComputed } from "../../../base/mod.ts";
+import { ipAddressesAddedByResource } from "../../../config/mod.ts";
 import {
   advanceRiseFallCounter,
   earliestInstant,
   type Event,
   type HealthCheck,
   healthCheckDisplayName,
+  healthCheckEndpoint,
   type HealthCheckResult,
   type HealthCheckStatus,
   type Instant,
@@ -100,6 +102,8 @@ interface Watch {
   dueAt: Instant;
   attempt: { readonly id: number; readonly kind: "check" | "monitor" } | null;
   startup: Startup | null;
+  /** The number of further passes after which one has tested an address that has arrived. */
+  stalePasses: number;
   /**
    * The state and cause of the last reported health check result, used to suppress duplicates. It
    * excludes the check command's output, which may vary while the same failure lasts.
@@ -295,10 +299,21 @@ export class HealthCheckScheduler {
     if (peers.failing.has(peer) && !isKnown) watch.recent.isLate = true;
   }
 
-  /** Notes each virtual IP that starts here, because it may bring a peer's fault along. */
+  /**
+   * Notes each virtual IP that starts here, because it may bring a peer's fault along. A check of
+   * that address has only tested loopback, so it is repeated.
+   */
   noteOperation({ action, resource }: ResourceAgentOperation, now: Instant): void {
     if (action !== "start" || !isIpAddressAgent(resource.agent)) return;
-    for (const { recent, check } of this.#watches.values()) recent.noteAddress(check, now);
+    const addresses = ipAddressesAddedByResource(resource, 0).map(({ address }) => address);
+    for (const watch of this.#watches.values()) {
+      const { recent, check, record: { config, verdict: { status } } } = watch;
+      recent.noteAddress(check, now);
+      if (!config?.stateless || status?.state !== "passing") continue;
+      if (!addresses.includes(healthCheckEndpoint(check)?.host ?? "")) continue;
+      [watch.stalePasses, watch.dueAt] = [watch.attempt === null ? 1 : 2, now];
+      this.#report(watch, "passing", { ...status, cause: null, isStale: true });
+    }
   }
 
   /** A peer that is gone can take no clients. */
@@ -442,6 +457,7 @@ export class HealthCheckScheduler {
       dueAt: now,
       attempt: null,
       startup: null,
+      stalePasses: 0,
       reported: "",
     };
     this.#watches.set(record, watch);
@@ -575,7 +591,9 @@ export class HealthCheckScheduler {
     if (updateVerdict(record, { kind: "tested", isUntested })) this.owner.changed(record, []);
     if (count.healthy && !isFlaky) {
       applyHealthCheckRecovery(record);
-      return this.#report(watch, "passing", { ...result, frequentError: misses.frequentError });
+      watch.stalePasses = Math.max(0, watch.stalePasses - 1);
+      const marks = { frequentError: misses.frequentError, isStale: watch.stalePasses > 0 };
+      return this.#report(watch, "passing", { ...result, ...marks });
     }
     if (onlyWarns(record)) {
       return this.#report(watch, "failing", { ...asWarning(result), reaction: "warn" });
@@ -624,15 +642,15 @@ export class HealthCheckScheduler {
   #report(
     watch: Watch,
     state: HealthCheckStatus["state"],
-    { cause, detail, certificate, symptom, reaction, isStarting, frequentError }:
+    { cause, detail, certificate, symptom, reaction, isStarting, isStale, frequentError }:
       & Pick<HealthCheckResult, "cause" | "detail">
       & Pick<
         HealthCheckStatus,
-        "certificate" | "symptom" | "reaction" | "isStarting" | "frequentError"
+        "certificate" | "symptom" | "reaction" | "isStarting" | "isStale" | "frequentError"
       >,
     failure: readonly Event[] = [],
   ): void {
-    const marks = [certificate?.notAfter, symptom, reaction, !isStarting, !frequentError];
+    const marks = [certificate?.notAfter, symptom, reaction, !isStarting, !isStale, !frequentError];
     const key = [state, cause ?? detail, ...marks].join();
     if (key === watch.reported && failure.length === 0) return;
     watch.reported = key;
@@ -644,6 +662,7 @@ export class HealthCheckScheduler {
       ...symptom && { symptom },
       ...reaction && { reaction },
       ...isStarting && { isStarting },
+      ...isStale && { isStale },
       ...frequentError && { frequentError },
     };
     const events = recordHealthCheckStatus(watch.record, status);

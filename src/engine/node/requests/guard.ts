@@ -8,41 +8,37 @@
  * - postponed, if the service would run once the other nodes have joined, started and caught up.
  *   The daemon stores nothing and the client repeats the command, so an interrupted client leaves
  *   nothing behind;
- * - accepted with a warning, if a standby or ban takes the last node from an ordinary service.
- *   With `keepLastCopy`, the administrator must have ruled out each offline node too;
- * - refused otherwise. A primary is never ordinary: its replicas cannot catch up without it.
+ * - refused otherwise.
  *
  * The guard also refuses to move a service to a node that is unfit for it
  * (`engine/scheduler/planner/rules/takeover.ts`).
  *
- * A *site shutdown* is a standby that leaves every node but the witnesses in standby. The services
- * are then meant to stop, so it only gets the warning. With `keepServices`, no service may stop.
+ * Pacemaker's commands lack `keepServices`. Their standby or ban only warns if it takes the last node
+ * from an ordinary service. A primary is never ordinary, because its replicas cannot catch up without
+ * it, except in a *site shutdown*: a standby that leaves every node but the witnesses in standby.
  */
 import {
-  backingsOf,
   type ClusterConfig,
   type ClusterNodeState,
   type ClusterState,
   describeFlaw,
+  FLAWS,
   isWitness,
   mariadbGroupOf,
   type NodeName,
   type Unit,
 } from "../../../model/mod.ts";
 import type { ActiveConfigWithRuntimeState } from "../../reconfiguration/mod.ts";
-import type { Schedule } from "../../scheduler/mod.ts";
+import {
+  providersOf,
+  type RunningService,
+  type Schedule,
+  servicesIn,
+} from "../../scheduler/mod.ts";
 import { isNodeInStandby } from "../../settings/mod.ts";
 import type { AdminOrAgentRequest } from "../input.ts";
 import { type Switchover, unverifiedSwitchover } from "./catch_up.ts";
-import {
-  isUp,
-  outcomeOf,
-  providersOf,
-  scheduleOf,
-  type Service,
-  servicesIn,
-  whenReady,
-} from "./outcome.ts";
+import { isUp, outcomeOf, scheduleOf, whenReady } from "./outcome.ts";
 import { Successors } from "./successors.ts";
 
 type Guarded = AdminOrAgentRequest & { readonly kind: "move" | "standby" | "ban" };
@@ -54,7 +50,7 @@ export const isGuarded = (request: AdminOrAgentRequest): request is Guarded =>
   (request.kind === "ban" && request.id === null && !request.validateOnly && !request.fromAgent);
 
 export const keepsServices = (request: AdminOrAgentRequest): boolean =>
-  request.kind === "standby" && request.keepServices === true;
+  (request.kind === "standby" || request.kind === "ban") && request.keepServices === true;
 
 /**
  * Returns the nodes that must verify their readiness first, because the guard or a failback depends
@@ -116,11 +112,8 @@ export function* judge(
   const without = yield* outcomeOf(before);
   const outcome = yield* outcomeOf(after);
   const successors = new Successors(view, after);
-  const workers = (service: Service, state: ClusterState): readonly NodeName[] =>
-    providersOf(service, state).filter((node) =>
-      successors.canServe(service.unit, node) &&
-      (request.kind !== "ban" || hasItsServices(service.unit, node, state))
-    );
+  const workers = (service: RunningService, state: ClusterState): readonly NodeName[] =>
+    providersOf(service, state).filter((node) => successors.canServe(service.unit, node));
   const services = servicesIn(units, without).filter((one) => workers(one, without).length > 0);
   const lost = services.filter((one) => workers(one, outcome).length === 0);
 
@@ -134,8 +127,8 @@ export function* judge(
   if (!isStrict && (request.force || isSiteShutdown(request, view))) {
     return lost.length === 0 ? {} : { warning };
   }
-  const orForce = isStrict ? "" : `, or use hb ${request.kind} with --force`;
-  const refusal = (reason: string, stopped: readonly Service[], remedy: string): string =>
+  const orForce = `, or use hb ${request.kind} with --force`;
+  const refusal = (reason: string, stopped: readonly RunningService[], remedy: string): string =>
     `${reason}. Nothing was changed, because ${namesOf(stopped)} would stop. ` +
     remedy + orForce;
 
@@ -159,6 +152,7 @@ export function* judge(
     return {
       problem: `${reason}. Nothing was changed, because ${namesOf([service])} would move ` +
         `there. To continue, ${remedy}${orForce}`,
+      ...FLAWS[flaw.kind].isTemporary && { waitsFor: reason },
     };
   }
   for (const one of switchovers) {
@@ -180,12 +174,10 @@ export function* judge(
     const mustRun = isStrict || service.promoted || request.kind === "move";
     const reason = successors.obstacleFor(service, from, schedule) ??
       (mustRun ? successors.explain(service, from) : null);
-    if (reason !== null) return { problem: refusal(reason, stranded, "Fix the cause") };
-    const absent = request.kind === "standby" && request.keepLastCopy &&
-      successors.offlineFor(service, from);
-    if (!absent) continue;
-    const remedy = `Wait until it is online. For a site shutdown, first run hb standby ${absent}`;
-    return { problem: refusal(`${absent} is not online`, stranded, remedy) };
+    const remedy = isSiteShutdown(request, view)
+      ? "Run hb online for another node"
+      : "Fix the cause";
+    if (reason !== null) return { problem: refusal(reason, stranded, remedy) };
   }
 
   // The prediction skips the time that a start takes. An instance that is starting anyway must be
@@ -218,7 +210,7 @@ function* judgeArrival(
   const unit = view.units.find((one) =>
     one.name === name || one.members.some(({ id }) => id as string === name)
   )!;
-  const moving = (state: ClusterState): readonly Service[] =>
+  const moving = (state: ClusterState): readonly RunningService[] =>
     servicesIn([unit], state).filter(({ promoted }) => promoted || unit.clone === null);
   const [service] = moving(without);
   const from = service === undefined ? [] : providersOf(service, without);
@@ -241,7 +233,11 @@ function* judgeArrival(
 }
 
 /** The stop would kill those processes, which cannot be undone. */
-function describeStrangers({ id }: Service, node: NodeName, state: ClusterState): string | null {
+function describeStrangers(
+  { id }: RunningService,
+  node: NodeName,
+  state: ClusterState,
+): string | null {
   const disk = state.nodes.find(({ name }) => name === node)?.disks
     ?.find(({ resource, shellPid }) => resource === id && shellPid !== undefined);
   return disk === undefined
@@ -251,17 +247,9 @@ function describeStrangers({ id }: Service, node: NodeName, state: ClusterState)
     }`;
 }
 
-/** An address may run on a node that lacks a service which works elsewhere, but serves no site. */
-function hasItsServices(unit: Unit, name: NodeName, { config, nodes }: ClusterState): boolean {
-  return unit.clone !== null || backingsOf(unit.name, config).every(({ id, isRanking }) => {
-    const running = nodes.filter(({ resources }) => resources?.[id]?.state === "started");
-    return !isRanking || running.length === 0 || running.some((node) => node.name === name);
-  });
-}
-
 const MAX_NAMES = 5;
 
-function namesOf(services: readonly Service[]): string {
+function namesOf(services: readonly RunningService[]): string {
   const names = [
     ...new Set([
       ...services.flatMap(({ unit, promoted }) => promoted ? `the primary of ${unit.name}` : []),

@@ -1,52 +1,27 @@
-/** Predicts where the services will run, for the guard. */
+/** The states for which the guard predicts where the services will run. */
 import {
   type ClusterNodeState,
   type ClusterState,
-  isMember,
   isStartedAndNotStopping,
   isWitness,
   needsRepair,
   type NodeName,
   type ResourceId,
   STOPPED_RESOURCE_REPORT,
-  type Unit,
 } from "../../../model/mod.ts";
-import { resourceIdWithoutInstanceNumber } from "../../executor/mod.ts";
 import type { ActiveConfigWithRuntimeState } from "../../reconfiguration/mod.ts";
 import {
   initialScheduleInput,
-  predictPlanOutcomeInStages,
   problemOf,
+  projectInStages,
+  type RunningService,
   type Schedule,
   solveInStages,
 } from "../../scheduler/mod.ts";
 import { nodeAttributesIfHealthy } from "../readiness/exclusions.ts";
 
-/** A resource that runs on at least one node. If it has a primary, only that role counts. */
-export interface Service {
-  readonly unit: Unit;
-  readonly id: ResourceId;
-  readonly promoted: boolean;
-}
-
-export function servicesIn(units: readonly Unit[], state: ClusterState): readonly Service[] {
-  const instances = Map.groupBy(idsIn(state), resourceIdWithoutInstanceNumber);
-  return units.flatMap((unit) =>
-    unit.members.flatMap(({ id }) => instances.get(id) ?? []).flatMap((id) =>
-      [true, false].map((promoted) => ({ unit, id, promoted }))
-        .find((one) => providersOf(one, state).length > 0) ?? []
-    )
-  );
-}
-
-export const providersOf = ({ id, promoted }: Service, state: ClusterState): readonly NodeName[] =>
-  state.nodes.filter((node) => {
-    const report = node.resources?.[id];
-    return isMember(node) && report?.state === "started" && (report.promoted || !promoted);
-  }).map(({ name }) => name);
-
 /** True if the node's instance has finished its start, including the first health check. */
-export function isUp({ id }: Service, { resources }: ClusterNodeState): boolean {
+export function isUp({ id }: RunningService, { resources }: ClusterNodeState): boolean {
   const report = resources?.[id];
   return report !== undefined && isStartedAndNotStopping(report) && report.busy !== "start" &&
     report.check?.state !== "pending";
@@ -57,9 +32,6 @@ const idsIn = ({ nodes }: ClusterState): readonly ResourceId[] =>
 
 export const scheduleOf = (state: ClusterState): Generator<void, Schedule> =>
   solveInStages(problemOf(initialScheduleInput(state)));
-
-/** Some starts and promotions are planned only after their prerequisites have finished. */
-const MAX_PLANS = 4;
 
 /**
  * The state after the DC's next plans have succeeded. Pending probes are assumed to find nothing,
@@ -74,17 +46,8 @@ export function* outcomeOf(state: ClusterState): Generator<void, ClusterState> {
       return [id, report && report.state !== "unknown" ? report : STOPPED_RESOURCE_REPORT];
     })),
   });
-  let outcome: ClusterState = {
-    ...state,
-    nodes: state.nodes.map((node) => node.standing === "online" ? probed(node) : node),
-  };
-  for (let plans = 0; plans < MAX_PLANS; plans++) {
-    const next = yield* predictPlanOutcomeInStages(outcome);
-    outcome = next.outcome;
-    if (next.transition.actions.length === 0) break;
-    yield;
-  }
-  return outcome;
+  const nodes = state.nodes.map((node) => node.standing === "online" ? probed(node) : node);
+  return (yield* projectInStages({ ...state, nodes })).outcome;
 }
 
 /**

@@ -10,7 +10,6 @@ import {
   FLAWS,
   formatReasonClause,
   formatScore,
-  isMember,
   isWitness,
   needsRepair,
   type NodeName,
@@ -27,12 +26,12 @@ import {
   otherDataOf,
   promotionScoreOf,
   type Reason,
+  type RunningService,
   type Schedule,
   takeoverFlawsOf,
 } from "../../scheduler/mod.ts";
-import { isNodeInStandby } from "../../settings/mod.ts";
 import { nodeAttributesIfHealthy, resourcesExcludedFromNode } from "../readiness/exclusions.ts";
-import { isUp, type Service } from "./outcome.ts";
+import { isUp } from "./outcome.ts";
 
 /** The causes for which a service may stop with a warning: the administrator has chosen them. */
 const isIntended = (reason: Reason): boolean =>
@@ -88,7 +87,7 @@ export class Successors {
   }
 
   /** What the node still has to do before it can take over. */
-  delayOf(service: Service, name: NodeName): string {
+  delayOf(service: RunningService, name: NodeName): string {
     const [{ unit }, node] = [service, this.#node(name)];
     if (node.standing === "joining") return `${name} is still joining the cluster`;
     return unit.clone !== null && !isUp(service, node)
@@ -101,7 +100,7 @@ export class Successors {
    * no such node, or if only the configuration is in the way.
    * @param schedule the placement after the command.
    */
-  obstacleFor({ unit, id }: Service, from: NodeName, schedule: Schedule): string | null {
+  obstacleFor({ unit, id }: RunningService, from: NodeName, schedule: Schedule): string | null {
     const { cluster } = this;
     const excludes = (name: NodeName, like: NodeName | null): boolean =>
       this.#excludes(name, like, id);
@@ -126,16 +125,8 @@ export class Successors {
     return reason === undefined ? null : formatReasonClause(reason);
   }
 
-  /** A node that is meant to take over from the node `from`, and is only offline. */
-  offlineFor({ id }: Service, from: NodeName): NodeName | undefined {
-    return this.#others(from).find((node) =>
-      !isMember(node) && !isNodeInStandby(this.view.settings, node.name) &&
-      !this.#excludes(node.name, from, id)
-    )?.name;
-  }
-
   /** Describes the best of the other nodes, if none has an obstacle. */
-  explain({ unit, promoted }: Service, from: NodeName): string {
+  explain({ unit, promoted }: RunningService, from: NodeName): string {
     const others = this.#others(from);
     const [only] = others;
     if (only === undefined || others.some(({ standing }) => standing === "online")) {

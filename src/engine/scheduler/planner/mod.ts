@@ -29,10 +29,13 @@ export {
   plannerInputForNextPlan,
   type PreviousPlanWithInput,
 } from "./input/next_input.ts";
+export type { PredictedPlanAndOutcome } from "./prediction/projection.ts";
 export {
-  type PredictedPlanAndOutcome,
-  predictPlanOutcomeInStages,
-} from "./prediction/projection.ts";
+  projectInStages,
+  providersOf,
+  type RunningService,
+  servicesIn,
+} from "./prediction/services.ts";
 export { resourcesLinkedByConstraints } from "./input/related_resources.ts";
 export {
   isActiveFailedOrChanging,

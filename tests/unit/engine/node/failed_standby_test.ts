@@ -1,8 +1,7 @@
 /** Tests that `hb standby` and `hb online` fail if a patch script must not continue. */
 import "../../../support/pure.ts";
 import { assertEquals, assertLess, assertMatch } from "@std/assert";
-import { findFailedTakeover } from "../../../../src/cli/control/failed_takeover.ts";
-import { asUnitName, type HealthCheckResult, type NodeName } from "../../../../src/model/mod.ts";
+import { type HealthCheckResult, type NodeName } from "../../../../src/model/mod.ts";
 import type { ClusterShape } from "../../../support/cluster_config.ts";
 import { hb } from "../../cli/simulated_cluster.ts";
 import { exited } from "../executor/executor_rig.ts";
@@ -45,14 +44,11 @@ const isInStandby = (rig: ServiceRig, node: NodeName): boolean =>
 Deno.test("hb standby refuses to stop the last copy while the peer is only offline", async () => {
   for (const shape of [{}, STATELESS]) {
     const rig = crash(site(shape), n2);
-    const confirmWithin = () => Promise.reject(new Error("a needless question"));
     assertMatch(
-      await hb(rig, n1, "standby", { confirmWithin }),
-      /^\[1\].*n2 is not online\. Nothing was changed.* hb standby n2.*--force/,
+      await hb(rig, n1, "standby"),
+      /^\[1\].*n2 is not online\. Nothing was changed.*--force/,
     );
     assertEquals(rig.during(5000), []);
-    assertMatch(await hb(rig, n1, "standby n2"), /^\[0\]/);
-    assertMatch(await hb(rig, n1, "standby"), /^\[0\][^]*SERVICE DOWN/);
   }
 });
 
@@ -72,12 +68,10 @@ Deno.test("--force, Pacemaker's tools and an agent still stop the last copy", as
   }
 });
 
-Deno.test("an offline node refuses a standby only if it could be the successor", async () => {
+Deno.test("an offline node refuses a standby only if no other can take over", async () => {
   const rig = site({ nodes: 3 });
   await hb(rig, n1, "ban web n2");
-  assertMatch(await hb(crash(rig, n3), n1, "standby"), /^\[1\].*n3 is not online/);
-  await hb(rig, n1, "ban web n3");
-  assertMatch(await hb(rig, n1, "standby"), /^\[0\][^]*SERVICE DOWN/);
+  assertMatch(await hb(crash(rig, n3), n1, "standby"), /^\[1\].*web would stop/);
   assertMatch(await hb(crash(site({ nodes: 3 }), n3), n1, "standby"), /^\[0\].*now runs on n2/);
 });
 
@@ -128,13 +122,14 @@ async function resting(shape: Partial<ClusterShape> = STATELESS): Promise<Servic
   return rig;
 }
 
-Deno.test("the loss of a peer ends a standby, unless that peer was in standby too", async () => {
-  for (const [rig, isUndone] of [[site(), true], [await resting({}), false]] as const) {
-    const services = [asUnitName("web")];
-    const handover = { node: n1, services, before: rig.status(), keepServices: false };
-    await hb(rig, n1, "standby");
-    assertEquals(findFailedTakeover(handover, crash(rig, n2).status()) !== undefined, isUndone);
-  }
+Deno.test("the loss of the successor during the move ends a standby", async () => {
+  const rig = site();
+  rig.agent = (node, { action, resource }) => {
+    if (node === n1 && action === "stop" && resource.id === "nginx") rig.crash(n2);
+    return null;
+  };
+  assertMatch(await hb(rig, n1, "standby"), /^\[1\][^]*web runs on n1/);
+  assertEquals([isInStandby(rig, n1), rig.nodesRunning("nginx")], [false, [n1]]);
 });
 
 const CANNOT_SERVE = "^\\[1\\] Node cannot serve: n2 is no longer in standby, but ";
@@ -169,7 +164,7 @@ Deno.test("hb online only warns of a fault that the other node has or may cure",
   rig.during(3000);
   assertMatch(await hb(rig, n2, "online"), /^\[0\][^]*Warning: .*502/);
   const cold = await resting();
-  await hb(cold, n1, "standby");
+  await hb(cold, n1, "standby --force");
   assertMatch(await hb(breakOn(cold, [n2]), n2, "online"), /^\[0\][^]*not confirmed/);
   const alone = breakOn(crash(await resting(), n1), [n2]);
   assertMatch(await hb(alone, n2, "online"), RegExp(CANNOT_SERVE));

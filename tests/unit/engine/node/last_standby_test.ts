@@ -6,14 +6,18 @@ import { n1, n2 } from "./service_rig.ts";
 
 const pair = () => Rig.settled({ nodes: 2, ...WEB });
 
-Deno.test("--keep-services refuses the last node, whatever keeps the other away", async () => {
+Deno.test("a standby or ban refuses the last node, whatever keeps the other away", async () => {
   for (const first of ["standby n2", "ban web n2", "maintenance on n2", null]) {
     const rig = pair();
     if (first === null) rig.crash(n2);
     else await hb(rig, n1, first);
     rig.run(10_000);
-    const output = await hb(rig, n1, "standby --keep-services");
-    assertMatch(output, /^\[1\].*Nothing was changed, because web would stop/);
+    for (const line of ["standby", "standby --keep-services", "ban web n1"]) {
+      assertMatch(
+        await hb(rig, n1, line),
+        /^\[1\].*Nothing was changed, because web would stop.*--force/,
+      );
+    }
     assertEquals(activeOn(rig, "vip"), [n1]);
   }
   assertMatch(await hb(pair(), n1, "standby --keep-services"), /^\[0\].*web now runs on n2/);
@@ -40,19 +44,10 @@ Deno.test("of two concurrent standbys with --keep-services, exactly one succeeds
   }
 });
 
-Deno.test("only the last node's standby asks, and only a refusal keeps it from stopping", async () => {
-  for (const answer of [true, null, false]) {
-    const rig = pair();
-    const questions: string[] = [];
-    const confirmWithin = (question: string) => {
-      questions.push(question);
-      return Promise.resolve(answer);
-    };
-    await hb(rig, n1, "standby n1", { confirmWithin });
-    assertEquals(questions, []);
-    const output = await hb(rig, n1, "standby n2", { confirmWithin });
-    assertMatch(questions.join(), /standby of n2 stops web/);
-    assertMatch(output, answer === false ? /^\[1\] Nothing/ : /^\[0\].*SERVICE DOWN.*online n2$/m);
-    assertEquals(activeOn(rig, "vip"), answer === false ? [n2] : []);
-  }
+Deno.test("a site shutdown needs --force on the last node", async () => {
+  const rig = pair();
+  assertMatch(await hb(rig, n1, "standby n1"), /^\[0\]/);
+  assertMatch(await hb(rig, n1, "standby n2"), /^\[1\].*n1 is in standby.*hb online.*--force/);
+  assertMatch(await hb(rig, n1, "standby n2 --force"), /^\[0\].*SERVICE DOWN.*online n2$/m);
+  assertEquals(activeOn(rig, "vip"), []);
 });

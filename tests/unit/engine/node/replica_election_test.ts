@@ -210,7 +210,7 @@ Deno.test("a primary without its volume waits for it, and does not yield to an o
   await hb(pair, n1, "standby n2");
   pair.tell(n2, files("a30"));
   pair.tell(n1, { ...live("a50"), stored: copy("a50") });
-  await hb(pair, n1, "standby n1");
+  await hb(pair, n1, "standby n1 --force");
   pair.tell(n1, files("empty"));
   for (const node of [n1, n2]) await hb(pair, n1, `online ${node}`);
   pair.during(2000);
