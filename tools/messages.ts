@@ -365,7 +365,8 @@ export const CONDITION_MESSAGES: Readonly<Record<ConditionCode, Explanation>> = 
   ],
   manual_fencing_only: [
     ["Manual fencing only"],
-    "A failover from this node waits for `hb fence confirm`. Add a device.",
+    "A failover waits for `hb fence confirm`. Add a device, or " +
+    "[accept that](../operate/fencing.md#manual-fencing).",
   ],
 
   // Configuration and daemon

@@ -141,7 +141,7 @@ export const CONDITIONS = {
   node_not_unfenced: warning("partition", "Check the fence device and the node's storage"),
   watchdog_not_armed: warning("partition", "Check the watchdog device"),
   watchdog_timeout_too_long: warning("partition", "Set the driver's timeout in [watchdog]"),
-  manual_fencing_only: warning("partition", "Add a fence device for the node"),
+  manual_fencing_only: warning("partition", "Add a fence device, or set fencing.allow_manual"),
 
   // Configuration and daemon
   config_outdated: critical("node", "Copy cluster.toml from another node and reload hb"),

@@ -109,6 +109,8 @@ export interface FencingConfig {
   readonly panic: PanicAction;
   /** Set if the watchdog of a virtual machine counts as proof of a stop. */
   readonly allowVmWatchdog?: true;
+  /** Set if the administrator accepts that a failover waits for manual fencing. */
+  readonly allowManual?: true;
   readonly devices: readonly FenceDeviceConfig[];
 }
 

@@ -143,7 +143,8 @@ export function protect(
   const note = choice.fencing === "manual"
     ? (isOptedOut(draft.text) ? "hb removes enabled = false from [fencing]. " : "") +
       "cluster.toml gets a manual fence device for each node without one. Until you add real " +
-      "ones with hb fence add, a failover after a crash waits for hb fence confirm."
+      "ones with hb fence add, a failover after a crash waits for hb fence confirm, and the " +
+      "status warns of that. To accept it, run on a node: hb set fencing.allow_manual true"
     : `cluster.toml accepts that two nodes run ${unprotected} in a network partition.`;
   return { text, notes: text === draft.text ? [] : [note] };
 }

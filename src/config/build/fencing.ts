@@ -39,10 +39,14 @@ export function buildFencingConfig(
   nodes: Nodes,
   usual: Pick<FencingConfig, "priorityDelay">,
 ): FencingConfig {
-  const { timeout, allowVmWatchdog, ...settings } = tomlTableToConfigFields(FENCING_SCHEMA, draft);
+  const { timeout, allowVmWatchdog, allowManual, ...settings } = tomlTableToConfigFields(
+    FENCING_SCHEMA,
+    draft,
+  );
   return {
     ...settings,
     ...allowVmWatchdog && { allowVmWatchdog },
+    ...allowManual && { allowManual },
     priorityDelay: draft.priority_delay ?? (devices.length > 0 ? usual.priorityDelay : 0),
     devices: devices.map((each) => buildDevice(each, nodes, timeout)),
   };

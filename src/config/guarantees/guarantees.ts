@@ -186,17 +186,21 @@ const UNREACHABLE_IN: readonly FailureScenarioKind[] = [
   "powerUp",
 ];
 
-/** Withdraws the guarantee of a failover if the fence devices need a reachable target. */
+/** Withdraws the guarantee of a failover if fencing needs an administrator or a reachable target. */
 function withUnfenceable(
   fault: FailureScenarioKind,
   bounds: ActiveNodeBounds,
-  { unfenceable, runners }: ConfigSafetyProperties,
+  { unfenceable, manualOnly, runners }: ConfigSafetyProperties,
 ): ActiveNodeBounds {
-  const applies = runners.length > 1 && bounds.atLeastOne && UNREACHABLE_IN.includes(fault);
-  if (unfenceable === null || !applies) return bounds;
+  const why = manualOnly.length > 0 && fault !== "arbiterLost"
+    ? `only an administrator can fence ${manualOnly.join(" or ")}, so the failover waits`
+    : unfenceable !== null && UNREACHABLE_IN.includes(fault)
+    ? `${unfenceable}, so the failover may wait`
+    : null;
+  if (why === null || runners.length === 1 || !bounds.atLeastOne) return bounds;
   return bounds.atMostOne
     ? outagePossible(
-      `${unfenceable}, so the failover may wait for hb fence confirm`,
+      `${why} for hb fence confirm`,
       "a fencing level with only a power fence device",
     )
     : { ...bounds, atLeastOne: false };

@@ -4,6 +4,7 @@ import {
   type FenceDeviceConfig,
   isIpAddressAgent,
   isTwoNodeCluster,
+  manuallyFencedNodes,
   maxWatchdogResetDelay,
   type Millis,
   mustStopWithoutQuorum,
@@ -65,6 +66,8 @@ export interface ConfigSafetyProperties {
    * for an administrator. Null if there is none.
    */
   readonly unfenceable: string | null;
+  /** The nodes that only an administrator can fence. */
+  readonly manualOnly: readonly NodeName[];
   /** True if the watchdog resets a hung node before its peers take over. */
   readonly watchdogInTime: boolean;
   /**
@@ -136,6 +139,7 @@ export function safetyPropertiesOf(config: ClusterConfig): ConfigSafetyPropertie
     halvable: bound && isHalvable(config, votes),
     fencing: fencingOf(config),
     unfenceable: describeUnfenceable(config),
+    manualOnly: manuallyFencedNodes(config),
     watchdogInTime: watchdog !== null && watchdog.timeout < latestWatchdog,
     watchdogInTimeAfterKill: watchdog !== null &&
       maxWatchdogResetDelay(watchdog.timeout) < latestWatchdog,

@@ -202,6 +202,7 @@ export function normalizedSettingsOf(config: ClusterConfig): object {
       enabled: isFencingEnabled(fencing),
       panic: null,
       allowVmWatchdog: null,
+      allowManual: null,
       devices: fencing.devices.map((device) => ({
         ...device,
         agent: device.agent.kind === "command"

@@ -78,6 +78,7 @@ export const arbitraryFencing = (nodes: readonly NodeName[]): fc.Arbitrary<Fenci
       panic: fc.oneof(fc.constantFrom("reboot" as const, "off" as const), command),
       devices: fc.tuple(...Array.from({ length: count }, (_, index) => device(index, nodes))),
     }).map((fencing) => fencing.startup ? fencing : { ...fencing, allowVmWatchdog: true as const })
+      .map((fencing) => fencing.enabled ? fencing : { ...fencing, allowManual: true as const })
   );
 
 export const arbitraryWatchdog: fc.Arbitrary<WatchdogConfig> = fc.record({

@@ -295,6 +295,8 @@ export interface FencingView {
    * Absent if there are none.
    */
   readonly notUnfenced?: readonly { readonly node: NodeName; readonly why: string }[];
+  /** The nodes that only an administrator can fence. Absent if `allow_manual` accepts that. */
+  readonly manualOnly?: readonly NodeName[];
 }
 
 export interface FenceDeviceView {

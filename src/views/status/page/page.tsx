@@ -242,7 +242,7 @@ function Warning({ condition }: { condition: FoldedCondition }) {
 
 /** Matches the commands in a warning, so that the page can make them selectable with one click. */
 const COMMAND =
-  /(\b(?:systemctl (?:restart|reload|start|status) hb|hb fence confirm(?: [^\s;,()]+)+ --override-quorum|hb (?:fence confirm|cleanup|start|manage|maintenance off|online|acknowledge)(?: [^\s;,()]+)?(?: --node [^\s;,()]+)?)(?![^\s;,()]))/;
+  /(\b(?:systemctl (?:restart|reload|start|status) hb|hb fence confirm(?: [^\s;,()]+)+ --override-quorum|hb set [^\s;,()]+ true|hb (?:fence confirm|cleanup|start|manage|maintenance off|online|acknowledge)(?: [^\s;,()]+)?(?: --node [^\s;,()]+)?)(?![^\s;,()]))/;
 
 const withCommands = (text: string) =>
   text.split(COMMAND).map((part, index) => index % 2 === 1 ? <code>{part}</code> : part);

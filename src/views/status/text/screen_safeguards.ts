@@ -24,6 +24,8 @@ export function renderSplitBrainProtectionSection(
       "check --verbose)";
   const lines = [
     ...promises.length === 0 ? [] : [`Split-brain protection: ${promised}`],
+    ...promises.filter(({ fault, atLeastOne }) => fault === "crash" && !atLeastOne)
+      .map(({ because }) => `Failover after a crash: not automatic, because ${because}`),
     ...fencingLine(snapshot, paint),
     ...arbiterLine(document, paint),
     ...watchdogLine(snapshot, paint),

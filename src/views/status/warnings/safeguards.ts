@@ -17,7 +17,6 @@ export function warnOfSplitBrainProtectionFaults(
   return [
     ...snapshot.nodes.flatMap((node) => warnOfUnclean(node, snapshot)),
     ...warnOfConflicts(snapshot),
-    ...warnOfManualFencing(snapshot),
     ...warnOfUnfencing(snapshot, up),
     ...warnOfDevices(snapshot),
     ...warnOfArbiter(snapshot),
@@ -55,24 +54,15 @@ const warnOfConflicts = ({ fencing }: ClusterStatusSnapshot): readonly Condition
     conditionOf("wrong_fence_target", describeWrongNodeFencingRisk(risk), { node: risk.target })
   );
 
-/**
- * Warns of each node that has only manual fencing, if other nodes have a fence device. The
- * administrator probably forgot to configure a device for that node. No failover waits for a witness.
- */
-function warnOfManualFencing(
-  { fencing: { enabled, devices }, nodes }: ClusterStatusSnapshot,
-): readonly Condition[] {
-  const automatic = devices.flatMap(({ agent, targets }) => agent.kind === "manual" ? [] : targets);
-  const manual = devices.flatMap(({ targets }) => targets).filter((node) =>
-    !automatic.includes(node) && !nodes.some(({ name, witness }) => name === node && witness)
-  );
-  return !enabled || automatic.length === 0 ? [] : manual.map((node) =>
-    conditionOf(
-      "manual_fencing_only",
-      `Manual fencing only: a failover from ${node} waits for hb fence confirm (hb help fence add)`,
-      { node },
-    )
-  );
+export function warnOfManualFencing({ fencing }: ClusterStatusSnapshot): readonly Condition[] {
+  const { manualOnly: nodes = [] } = fencing;
+  return nodes.length === 0 ? [] : [conditionOf(
+    "manual_fencing_only",
+    `Manual fencing only: a failover from ${nodes.join(" or ")} waits for an administrator. Add ` +
+      "a fence device (hb help fence add) or, to accept that, run: " +
+      "hb set fencing.allow_manual true",
+    nodes.length === 1 ? { node: nodes[0] } : {},
+  )];
 }
 
 const warnOfUnfencing = (
