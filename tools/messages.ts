@@ -249,7 +249,8 @@ export const CONDITION_MESSAGES: Readonly<Record<ConditionCode, Explanation>> = 
   deployment_pending: [["Deployment pending"]],
   failover_suspended: [
     ["Failover suspended"],
-    "End the [maintenance](../operate/maintenance.md), or give it a time limit with `--for`.",
+    "A service is unmanaged or in [maintenance](../operate/maintenance.md). Run the printed " +
+    "command when the work is done.",
   ],
   deployment_missed: [
     ["Deployment missed"],

@@ -106,7 +106,7 @@ export const CONDITIONS = {
   comparison_incomplete: notice("partition", "Fix the cause, or list fewer files in compare"),
   failover_impossible: warning("partition", "Make another node available"),
   failover_config_mismatch: critical("partition", "Make the cluster.toml files identical"),
-  failover_suspended: warning("partition", "End the maintenance, or give it a time limit"),
+  failover_suspended: warning("partition", "End the maintenance, or run: hb manage RESOURCE"),
   failover_unknown: notice("node", "Wait for the assessment"),
   former_primary_not_rejoined: warning(
     "partition",
@@ -194,7 +194,7 @@ export interface Condition extends ConditionSubject {
   readonly text: string;
   /** The general remedy for this code. */
   readonly remedy: string;
-  /** Present while hb is doing work that normally ends the condition, such as a move. */
+  /** Present during work that normally ends the condition, such as a move. It delays the alert. */
   readonly inProgress?: true;
 }
 

@@ -6,12 +6,12 @@ import { isNodeSilentAndNotFenced, uncleanReasonOf } from "./fence_state.ts";
 import { formatQuorumVotes, joinWithAnd } from "./format.ts";
 import { failingNodesOf } from "./service_fault.ts";
 import { type ServiceState, serviceStatesOf } from "./service_state.ts";
-import { nagiosResultOf } from "./text/nagios.ts";
+import { statusWarningsOf } from "./warnings/warnings.ts";
 import { pastSplitBrainHeadlineParts } from "./warnings/split_brains.ts";
 import { hasLostNetwork, isNodeUp, withStatelessMembers } from "./queries.ts";
 
 export interface StatusHeadline {
-  /** The severity of the conditions, as monitoring sees it. */
+  /** The severity of the conditions. A suspended failover alone is `maintenance`. */
   readonly state: "ok" | "maintenance" | "warning" | "critical";
   readonly services: readonly ServiceState[];
   /** The clauses of the summary: the services, the worst first, and then the cluster. */
@@ -25,7 +25,8 @@ const MAX_NAMED = 3;
 
 export function statusHeadlineOf(document: StatusDocument): StatusHeadline {
   const { snapshot } = document;
-  const state = (["ok", "warning", "critical", "critical"] as const)[nagiosResultOf(document).code];
+  const worst = statusWarningsOf(document).find(({ code }) => code !== "failover_suspended");
+  const state = worst === undefined || worst.severity === "notice" ? "ok" : worst.severity;
   const services = serviceStatesOf(document);
   const unserved = UNSERVED.map(([wanted, rest]) => ({
     rest,
