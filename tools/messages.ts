@@ -219,6 +219,11 @@ export const CONDITION_MESSAGES: Readonly<Record<ConditionCode, Explanation>> = 
     ["Readiness unknown"],
     "The node cannot [verify](../operate/readiness.md) the resource in advance. Test a move.",
   ],
+  test_unfinished: [
+    ["Test not finished"],
+    "A [readiness test](../operate/readiness.md) or a comparison ended in an error or a timeout. " +
+    "Fix the named cause.",
+  ],
   port_closed: [
     ["Firewall port closed"],
     "firewalld [closes a port of the service](../operate/readiness.md#closed-ports) on one " +
@@ -264,7 +269,7 @@ export const CONDITION_MESSAGES: Readonly<Record<ConditionCode, Explanation>> = 
   ],
   comparison_incomplete: [
     ["Comparison incomplete"],
-    "A [limit](../operate/readiness.md#files) or an error left something uncompared. Fix the " +
+    "A [limit](../operate/readiness.md#files) or an error left a part uncompared. Fix the " +
     "named cause.",
   ],
   failover_impossible: [

@@ -94,6 +94,7 @@ export const CONDITIONS = {
   ),
   node_not_ready: warning("partition", "Fix the cause on the node"),
   readiness_unknown: notice("partition", "Test a move to the node"),
+  test_unfinished: warning("partition", "Fix the error or the delay on the node"),
   port_closed: warning("partition", "Open the port in the node's firewall"),
   site_fails: warning("partition", "Repair the site on the node"),
   route_missing: warning("partition", "Add the default route on the node"),

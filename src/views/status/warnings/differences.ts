@@ -13,6 +13,7 @@ import type {
   FileDifference,
 } from "../../../engine/node/mod.ts";
 import { countWithNoun } from "../format.ts";
+import { isUnfinishedComparison } from "./unfinished.ts";
 
 /** The number of files that one warning names. */
 const LISTED = 5;
@@ -74,11 +75,15 @@ export const warnOfDifferences = ({ nodes }: ClusterStatusSnapshot): readonly Co
         }),
       ],
       ...notCompared.map((gap) =>
-        conditionOf(
-          "comparison_incomplete",
-          `Comparison incomplete: ${name} cannot compare ${gap}`,
-          { node: name },
-        )
+        isUnfinishedComparison(gap)
+          ? conditionOf("test_unfinished", `Test not finished: ${name} cannot compare ${gap}`, {
+            node: name,
+          })
+          : conditionOf(
+            "comparison_incomplete",
+            `Comparison incomplete: ${name} cannot compare ${gap}`,
+            { node: name },
+          )
       ),
     ];
   });

@@ -193,14 +193,22 @@ for (const [name, listener, active, standby, closedOn] of FIREWALLS) {
   });
 }
 
-Deno.test("a firewall that cannot be read is a notice, not a closed port", () => {
+Deno.test("a firewall that cannot be read is an unfinished test, not a closed port", () => {
   const cluster = new Cluster().listen(n1, HTTPS).filter(n1, OPEN).filter(n2, CLOSED)
     .observe(n2, { firewalls: refuse("timed out") });
   assertEquals(
     cluster.warnings(),
-    "Comparison incomplete: n2 cannot compare the firewall: timed out",
+    "Test not finished: n2 cannot compare the firewall: timed out",
   );
-  assertEquals(nagiosResultOf(statusDocumentOf(cluster.snapshot())).code, 0);
+  assertEquals(nagiosResultOf(statusDocumentOf(cluster.snapshot())).code, 1);
+});
+
+Deno.test("a failed scan of the files is a warning, and a skipped file is a notice", () => {
+  const lineWith = (gap: string): string =>
+    nagiosResultOf(statusDocumentOf(new Cluster().observe(n2, { fileGaps: [gap] }).snapshot()))
+      .line;
+  assertMatch(lineWith("the files of nginx: the scan failed"), /^CLUSTER WARN: Test not finished/);
+  assertMatch(lineWith("all files of nginx: /geo.db exceeds 4 MiB"), /^CLUSTER OK.*incomplete/);
 });
 
 Deno.test("a node from which the resource is banned may differ", () => {

@@ -11,7 +11,11 @@ import {
   NO_PREFLIGHT_RESULT,
   type NodeName,
 } from "../../../../src/model/mod.ts";
-import type { AdminOrAgentRequest } from "../../../../src/engine/node/mod.ts";
+import { PREFLIGHT_TIMED_OUT } from "../../../../src/daemon/checks/probe/preflight_unit.ts";
+import type {
+  AdminOrAgentRequest,
+  ResourceReadinessProblem,
+} from "../../../../src/engine/node/mod.ts";
 import { renderMetrics } from "../../../../src/views/status/metrics/metrics.ts";
 import {
   alertForEvent,
@@ -93,7 +97,7 @@ Deno.test("a node sends no new report if a repeated check of its start prerequis
 
 Deno.test("a running service hides unknown readiness, unless its preflight has no result", () => {
   for (const stateless of [true, false]) {
-    for (const reason of [`${NO_PREFLIGHT_RESULT}nginx timed out`, "/run/env does not exist"]) {
+    for (const reason of [`${NO_PREFLIGHT_RESULT}cms owns a module`, "/run/env does not exist"]) {
       const rig = cluster({ resource: { nginx: [DUMMY, `stateless = ${stateless}`] } });
       rig.sendInput(n1, { kind: "readinessDue" });
       rig.sendInput(n1, {
@@ -102,17 +106,43 @@ Deno.test("a running service hides unknown readiness, unless its preflight has n
       });
       const { code, line } = nagiosResultOf(status(rig));
       const isShown = line.includes("Readiness unknown: n1");
-      assertEquals([code, isShown], [0, reason.endsWith("timed out")], line);
+      assertEquals([code, isShown], [0, reason.endsWith("a module")], line);
     }
   }
 });
 
+const TIMED_OUT = `${NO_PREFLIGHT_RESULT}nginx ${PREFLIGHT_TIMED_OUT}`;
+
+Deno.test("a test that could not finish is a warning, unless it needs the shared disk", () => {
+  const disk = ['agent = "ocf:heartbeat:Filesystem"', 'params = { directory = "/srv" }'];
+  const resource = asResourceId("nginx");
+  const lineAfter = (...findings: readonly ResourceReadinessProblem[]): string => {
+    const rig = Rig.settled({
+      nodes: 2,
+      groups: ["web: disk nginx prefer n1"],
+      resource: { disk },
+    });
+    rig.sendInput(n2, { kind: "readinessDue" });
+    rig.sendInput(n2, { kind: "readinessVerified", findings });
+    rig.run(1000);
+    return nagiosResultOf(status(rig)).line;
+  };
+  const unfinished = /^CLUSTER WARN: Test not finished: n2 cannot verify nginx: /;
+  for (const reason of ["a file system does not respond", "preflight nginx did not run: busy"]) {
+    assertMatch(lineAfter({ kind: "inconclusive", resource, reason }), unfinished);
+  }
+  const unknown = /^CLUSTER OK.*Readiness unknown: n2 cannot verify nginx: disk is not active/;
+  assertMatch(lineAfter({ kind: "preflight", resource, reason: "preflight failed" }), unknown);
+  assertMatch(lineAfter({ kind: "timeout", resource, reason: TIMED_OUT }), unknown);
+});
+
 function finishTest(rig: Rig, node: NodeName, hangs: boolean): void {
-  const reason = `${NO_PREFLIGHT_RESULT}nginx timed out`;
   rig.sendInput(node, { kind: "readinessDue" });
   rig.sendInput(node, {
     kind: "readinessVerified",
-    findings: hangs ? [{ kind: "timeout", resource: asResourceId("nginx"), reason }] : [],
+    findings: hangs
+      ? [{ kind: "timeout", resource: asResourceId("nginx"), reason: TIMED_OUT }]
+      : [],
   });
   rig.run(1000);
 }
@@ -127,7 +157,7 @@ Deno.test("a preflight that times out is a failure, unless it does on the active
     assertEquals(failed(), [0, 1]);
     finishTest(rig, n1, true);
     assertEquals(failed(), [0, 0]);
-    assertMatch(nagiosResultOf(status(rig)).line, /Readiness unknown: n[12]/);
+    assertMatch(nagiosResultOf(status(rig)).line, /^CLUSTER WARN: Test not finished: n[12]/);
     finishTest(rig, n2, false);
     assertEquals(failed(), [stateless ? 1 : 0, 0]);
   }
