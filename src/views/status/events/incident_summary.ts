@@ -283,7 +283,7 @@ function downtimeOf(
     at >= wall - outage.length && serves.resources.includes(event.resource)
   );
   if (!hasStarted) return null;
-  const { after, began, ...times } = sinceLinkFailure(outage, wall, events) ?? outage;
+  const { after, began, ...times } = sinceFault(outage, wall, events) ?? outage;
   const length = times.untilStandIn ?? times.length;
   // The measured downtime may be inexact. If a node was declared dead, the real downtime may be
   // shorter, because that node may have kept serving. After any other failure, the real downtime is
@@ -292,27 +292,31 @@ function downtimeOf(
   return `${serves.unit} was down for ${bound}${formatElapsedTime(length)} after ${after}`;
 }
 
-/** If only a node's link failure explains the stop there, the outage began with that failure. */
-function sinceLinkFailure(
+/** If a fault of its node's link or stateless service explains the stop, the outage began with it. */
+function sinceFault(
   { began }: ServiceOutage,
   end: WallTime,
   events: readonly DescribedIncidentEvent[],
 ): ServiceOutage | null {
+  if (began.kind === "peerDead") return null;
   const stoppedOn = began.kind === "action"
     ? began.node
     : events.find(({ event }) => event === began)?.node;
   const causes = beforeReaction(events).filter((one) => isFault(one) || isDeliberate(one));
-  const last = causes.findLast(({ node }) => node === stoppedOn);
-  const isFirstMove = !events.some(({ event, wall }) =>
-    event.kind === "serves" && wall < end && "resource" in began &&
-    event.resources.includes(began.resource)
-  );
-  const isOnlyCause = causes.every(({ event }) => event.kind === "link");
-  if (last?.event.kind !== "link" || !isOnlyCause || !isFirstMove || began.kind === "peerDead") {
-    return null;
-  }
-  const after = `${last.event.link} failed on ${last.node}`;
-  return { length: end - last.wall, after, began: last.event };
+  const last = causes.findLast((one) => one.node === stoppedOn && isFault(one));
+  const servedWith = (id: ResourceId, before: WallTime): boolean =>
+    events.some(({ event, wall }) =>
+      event.kind === "serves" && wall < before && event.resources.includes(id)
+    );
+  if (last === undefined || ("resource" in began && servedWith(began.resource, end))) return null;
+  const { event, node, wall } = last;
+  // The DC records no recovery of a stateless service, but that of any other group or resource.
+  const after = event.kind === "operation" && !servedWith(event.resource, Infinity)
+    ? `the failure of ${event.resource} was detected`
+    : event.kind === "link" && causes.every((one) => one.event.kind === "link")
+    ? `${event.link} failed on ${node}`
+    : null;
+  return after === null ? null : { length: end - wall, after, began: event };
 }
 
 const shorten = (lines: readonly string[]): readonly string[] =>

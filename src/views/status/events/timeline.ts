@@ -192,7 +192,7 @@ function findIncidents(
   const found: Incident[] = [];
   const entries = events.filter(({ event }) => !isRoutine(event))
     .map(({ node, ...rest }): Entry => ({ ...rest, node: node ?? self, alsoOn: [] }));
-  for (const incident of withRetries(groupIntoIncidents(entries))) {
+  for (const incident of withLateRecoveries(withRetries(groupIntoIncidents(entries)))) {
     for (const { event, node } of incident) {
       if (event.kind === "coordinator" && node === self) coordinator = event.node;
     }
@@ -307,6 +307,37 @@ function withRetries(incidents: readonly (readonly Entry[])[]): readonly (readon
     }
   }
   return merged;
+}
+
+const MANAGED_SETTING = /^\S+ is managed$/;
+
+/** hb recovers an unmanaged resource only after `hb manage`, which thus continues its failure. */
+function withLateRecoveries(
+  incidents: readonly (readonly Entry[])[],
+): readonly (readonly Entry[])[] {
+  const merged = new Set<readonly Entry[]>();
+  /** The incident of each failure on which hb has not acted, by resource and node. */
+  const failedIn = new Map<string, readonly Entry[]>();
+  for (const incident of incidents) {
+    const isManaged = incident.some(({ event }) =>
+      event.kind === "setting" && MANAGED_SETTING.test(event.what)
+    );
+    const failures = new Set<readonly Entry[]>();
+    for (const { event, node } of incident) {
+      if (event.kind !== "operation" && event.kind !== "action") continue;
+      const key = `${event.resource} ${event.kind === "action" ? event.node : node}`;
+      const failure = failedIn.get(key);
+      if (event.action === "monitor") {
+        failedIn.set(key, failure ?? incident);
+        continue;
+      }
+      if (isManaged && failure !== undefined && merged.delete(failure)) failures.add(failure);
+      failedIn.delete(key);
+    }
+    const earlier = [...failures].flat().sort((one, other) => one.wall - other.wall);
+    merged.add(earlier.length === 0 ? incident : [...earlier, ...incident]);
+  }
+  return [...merged];
 }
 
 /** A failback continues the failure that displaced the resource, which thus becomes the latest. */

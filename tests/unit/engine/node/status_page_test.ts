@@ -1,101 +1,13 @@
 /** Renders the status page after each step with news, as a simulated cluster changes. */
 import { assertEquals, assertMatch, assertNotMatch } from "@std/assert";
-import type { NodeName } from "../../../../src/model/mod.ts";
-import type { EventWithRecordingNode } from "../../../../src/views/status/events/timeline.ts";
-import {
-  type ActiveNodeHistory,
-  extendActiveNodeHistory,
-  renderStatusPageUpdate,
-  summarizeLatestIncident,
-} from "../../../../src/views/status/mod.ts";
-import { engineOf, hb } from "../../cli/simulated_cluster.ts";
+import { renderStatusPageUpdate } from "../../../../src/views/status/mod.ts";
+import { engineOf } from "../../cli/simulated_cluster.ts";
 import { statusDocumentOf } from "../../views/status/documents.ts";
-import type { RecordedStep } from "./rig.ts";
-import { n1, n2, n3, ServiceRig } from "./service_rig.ts";
-
-const service = (isStateless: boolean) => [
-  'agent = "ocf:heartbeat:nginx"',
-  `stateless = ${isStateless}`,
-  'monitor = "1s"',
-  ...isStateless ? ['check = { http = "http://127.0.0.1/", interval = "1s" }'] : [],
-];
-
-class Wall extends ServiceRig {
-  /** Each banner's state that the page has shown. */
-  readonly states = new Set<string>();
-  activity: ActiveNodeHistory = [];
-  readonly #history: EventWithRecordingNode[] = [];
-  #news = 0;
-
-  constructor(
-    readonly viewer: NodeName,
-    nodes = 2,
-    isStateless = true,
-    groups = ["web: vip nginx prefer n1"],
-  ) {
-    super({
-      nodes,
-      groups,
-      resource: { nginx: service(isStateless) },
-    });
-    this.boot().during(2000);
-    this.states.clear();
-  }
-
-  protected override noteStep(step: RecordedStep): void {
-    super.noteStep(step);
-    const events = step.effects.flatMap((one) => one.kind === "report" ? one.event : []);
-    const recorded = {
-      wall: step.now,
-      node: step.name,
-      level: "info",
-      text: "",
-      line: "",
-    } as const;
-    this.#history.push(...events.map((event) => ({ ...recorded, event })));
-    if (step.name !== this.viewer || !this.daemons.has(step.name)) return;
-    const engine = engineOf(this, this.viewer);
-    if (engine.news === this.#news && events.length === 0) return;
-    this.#news = engine.news;
-    this.activity = extendActiveNodeHistory(
-      this.activity,
-      engine.snapshot(this.now),
-      this.now,
-      1e9,
-    );
-    this.states.add(this.#render(null).state);
-  }
-
-  #render(incident: Parameters<typeof renderStatusPageUpdate>[1]) {
-    const { activity, now, config: { deadtime } } = this;
-    const snapshot = engineOf(this, this.viewer).snapshot(now);
-    return renderStatusPageUpdate(
-      statusDocumentOf(snapshot, { madeAt: now, activity, deadtime, events: this.#history }),
-      incident,
-    );
-  }
-
-  get page() {
-    const timeline = { self: this.viewer, events: this.#history, sources: [], missing: [] };
-    const { title, main } = this.#render(summarizeLatestIncident(timeline as never));
-    const textOf = (pattern: RegExp) =>
-      pattern.exec(main)?.[0].replaceAll(/<.*?>/g, " ").replaceAll(/ +/g, " ") ?? "";
-    return {
-      title,
-      banner: textOf(/<header.*?<\/header>/),
-      warnings: textOf(/<section id="warnings".*?<\/section>/),
-      incident: textOf(/<section id="incident".*?<\/section>/),
-    };
-  }
-
-  async hb(line: string): Promise<void> {
-    assertMatch(await hb(this, this.viewer, line), /^\[0\]/);
-    this.during(3000);
-  }
-}
+import { n1, n2, n3 } from "./service_rig.ts";
+import { PageRig, web } from "./page_rig.ts";
 
 Deno.test("a stopped service is neutral, and has one remedy", async () => {
-  const wall = new Wall(n1);
+  const wall = new PageRig(n1);
   await wall.hb("stop web");
   const { title, banner, warnings } = wall.page;
   assertEquals(title, "STOPPED: test: web is stopped");
@@ -106,7 +18,7 @@ Deno.test("a stopped service is neutral, and has one remedy", async () => {
 });
 
 Deno.test("an outage names both standbys and its duration, and stays first in maintenance", async () => {
-  const wall = new Wall(n1);
+  const wall = new PageRig(n1);
   await wall.hb("standby n2");
   await wall.hb("standby n1 --force");
   const title = "CRITICAL: test: web is not running: n1 and n2 are in standby";
@@ -116,7 +28,7 @@ Deno.test("an outage names both standbys and its duration, and stays first in ma
   await wall.hb("maintenance on");
   assertEquals(wall.page.title, title);
   assertMatch(wall.page.banner, /maintenance mode.* hb maintenance off and then hb online n1/);
-  assertMatch(wall.nagios(), /^CLUSTER OK/);
+  assertMatch(wall.nagios(), /^CLUSTER WARN: Failover suspended/);
   await wall.hb("maintenance off");
   await wall.hb("online n1");
   assertMatch(wall.page.incident, /web was down for 9(\.\d)?s/);
@@ -124,7 +36,7 @@ Deno.test("an outage names both standbys and its duration, and stays first in ma
 
 Deno.test("every node records each move, and shows none as an outage", async () => {
   for (const [viewer, isStateless] of [[n1, true], [n2, false], [n3, true]] as const) {
-    const wall = new Wall(viewer, 3, isStateless);
+    const wall = new PageRig(viewer, web(3, isStateless));
     const targets = [n2, n1, n2, n1];
     for (const target of targets) await wall.hb(`move web ${target}`);
     assertEquals([wall.states.has("moving"), wall.states.has("critical")], [true, false]);
@@ -135,7 +47,7 @@ Deno.test("every node records each move, and shows none as an outage", async () 
 
 Deno.test("a failover is no planned move, and a lost standby is no outage", () => {
   for (const [viewer, lost, isOutage] of [[n2, n1, true], [n1, n2, false]] as const) {
-    const wall = new Wall(viewer);
+    const wall = new PageRig(viewer);
     wall.crash(lost);
     wall.during(6000);
     assertEquals([wall.states.has("critical"), wall.states.has("moving")], [isOutage, false]);
@@ -144,14 +56,14 @@ Deno.test("a failover is no planned move, and a lost standby is no outage", () =
 });
 
 Deno.test("a move that fails or stalls is critical", () => {
-  const failing = new Wall(n1, 2, false);
+  const failing = new PageRig(n1, web(2, false));
   failing.agent = (_, { action }) =>
     action === "start" ? { kind: "exited", status: 1, output: "", notes: [] } : null;
   failing.sendRequest(n1, { kind: "restart", name: "web" });
   failing.during(500);
   assertMatch(failing.page.title, /^CRITICAL: test: web is not running/);
 
-  const stalled = new Wall(n1, 2, false);
+  const stalled = new PageRig(n1, web(2, false));
   stalled.sendRequest(n1, { kind: "restart", name: "web" });
   stalled.until(() => stalled.page.title.startsWith("MOVING"), 1000);
   const snapshot = engineOf(stalled, n1).snapshot(stalled.now);
@@ -164,7 +76,7 @@ Deno.test("a move that fails or stalls is critical", () => {
 });
 
 Deno.test("a failure outlasts a standby that moves nothing, and is marked when it is cleared", async () => {
-  const wall = new Wall(n1);
+  const wall = new PageRig(n1);
   wall.host(n1).running.delete("nginx" as never);
   wall.during(15_000);
   const [idle] = [n1, n2].filter((node) => !wall.runsOn(node).includes("vip"));
@@ -180,7 +92,7 @@ Deno.test("a failure outlasts a standby that moves nothing, and is marked when i
 });
 
 Deno.test("a stopped member hides no outage of the earlier ones", async () => {
-  const wall = new Wall(n1, 2, false, ["web: vip nginx cron prefer n1"]);
+  const wall = new PageRig(n1, web(2, false, ["web: vip nginx cron prefer n1"]));
   await wall.hb("stop cron");
   assertEquals(wall.page.title, "STOPPED: test: cron is stopped; web runs on n1");
   assertNotMatch(wall.page.incident, /has been down/);
@@ -190,7 +102,7 @@ Deno.test("a stopped member hides no outage of the earlier ones", async () => {
 });
 
 Deno.test("a site that fails everywhere has downtime, and stays critical in maintenance", async () => {
-  const wall = new Wall(n1);
+  const wall = new PageRig(n1);
   wall.check = () => ({ verdict: "failed", cause: "status", detail: "HTTP status 500" });
   wall.during(8000);
   assertMatch(wall.page.incident, /web has been down for/);
@@ -202,11 +114,25 @@ Deno.test("a site that fails everywhere has downtime, and stays critical in main
 });
 
 Deno.test("a long stop makes neither its start critical nor another move an outage", async () => {
-  const wall = new Wall(n1, 2, false, ["web: vip nginx prefer n1", "old: a prefer n1"]);
+  const wall = new PageRig(n1, web(2, false, ["web: vip nginx prefer n1", "old: a prefer n1"]));
   await wall.hb("stop old");
   wall.during(61_000);
   await wall.hb("move web n2");
   assertNotMatch(wall.page.incident, /old has been down/);
   await wall.hb("start old");
   assertEquals(wall.states.has("critical"), false);
+});
+
+Deno.test("a crash of an unmanaged service is the cause of one downtime", async () => {
+  for (const isStateless of [false, true]) {
+    const wall = new PageRig(n1, web(2, isStateless));
+    await wall.hb("unmanage web");
+    wall.host(n1).running.delete("nginx" as never);
+    wall.during(22_000);
+    await wall.hb("manage web");
+    const { incident } = wall.page;
+    assertMatch(incident, /Cause nginx failed on n1/);
+    assertMatch(incident, /Downtime web was down for at least 2[12]\S* after the failure of nginx/);
+    assertEquals(incident.match(/was down/g)?.length, 1);
+  }
 });
