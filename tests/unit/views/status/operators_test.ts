@@ -89,13 +89,11 @@ Deno.test("a clone that runs on several nodes is reported as a split brain only 
   );
 });
 
-Deno.test("Nagios lists disabled and unmanaged resources and maintenance, and still reports OK", () => {
+Deno.test("Nagios warns of unmanaged resources and maintenance, but not of a disabled resource", () => {
   assertEquals(nagiosResultOf(STATUS_WITH_OVERRIDES), {
-    code: 0,
-    line: "CLUSTER OK: 2 nodes online, 1 node in maintenance, 6 resource instances configured; " +
-      "Node in maintenance: n3 (hb maintenance off n3); Resource disabled: an administrator " +
-      "stopped web (hb start web); Resource unmanaged: an administrator disabled management " +
-      "of pings (hb manage pings) | nodes_up=3;;;0;3 units_held=2;;;0;3",
+    code: 1,
+    line: "CLUSTER WARN: Failover suspended: hb does not recover pings and app. When the work is " +
+      "done, run: hb manage pings && hb maintenance off n3 | nodes_up=3;;;0;3 units_held=2;;;0;3",
   });
 });
 
@@ -190,6 +188,7 @@ Deno.test("a time-limited runtime setting is shown as expired until the cluster 
     limited: [{ wish: "maintenance", node: n1, left: 0 }],
   });
   assertEquals(statusWarningsOf(document).map(({ text }) => text), [
+    "Failover suspended: hb does not recover web. When the work is done, run: hb maintenance off n1",
     "Node in maintenance: n1, time limit expired, waiting for the cluster to end it " +
     "(hb maintenance off n1)",
   ]);
@@ -218,7 +217,7 @@ Deno.test("the metrics show disabled and unmanaged resources and node maintenanc
   assertStringIncludes(text, 'hb_resource_managed{resource="ping"} 0');
   assertStringIncludes(text, 'hb_node_maintenance{node="n3"} 1');
   assertStringIncludes(text, "hb_maintenance 0");
-  assertStringIncludes(text, "hb_warnings 0");
+  assertStringIncludes(text, "hb_warnings 1");
 });
 
 Deno.test("the JSON status includes target roles, runtime settings and node maintenance", async () => {
@@ -230,7 +229,7 @@ Deno.test("the JSON status includes target roles, runtime settings and node main
     null,
   ]);
   assertEquals(snapshot.wishes.managed, { pings: false });
-  assertEquals(warnings.length, 3);
+  assertEquals(warnings.length, 4);
   assertEquals(snapshot.nodes[2].standing, "maintenance");
   assertEquals(snapshot.units[2].name, asUnitName("app"));
   assertEquals(snapshot.nodes[2].name, n3);
