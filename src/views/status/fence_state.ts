@@ -25,6 +25,10 @@ export function uncleanReasonOf(node: NodeView, { fencing }: ClusterStatusSnapsh
 export const isNodeSilentAndNotFenced = ({ because, stopEvidence }: NodeView): boolean =>
   because === "silent" && stopEvidence !== "fenced";
 
+/** False if the node is known to be running. No warning then suggests `hb fence confirm` for it. */
+export const mayBeOff = ({ because, stillAnswers, hb }: NodeView): boolean =>
+  because !== "self" && because !== "heard" && !stillAnswers && hb?.understood !== false;
+
 /** Describes the latest failure to fence the node. Null if there is none. */
 export function describeLastFenceFailure(
   node: NodeName,

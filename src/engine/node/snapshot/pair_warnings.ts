@@ -26,6 +26,7 @@ export function lastNodeNotices(
   const { distrustsUnheard, fences } = safetyPolicyOf(config);
   const needsPeer = waitForAll || (distrustsUnheard && needsStopProof(config));
   if (!needsPeer || peer === undefined || another !== undefined) return [];
+  if (membership.takeoverHold.nodes.includes(peer)) return [];
   if (membership.peer(peer).kind === "alive" || membership.waitsFor.length > 0) return [];
   const until = waitForAll
     ? `until ${peer} returns`
@@ -45,12 +46,11 @@ export function lastNodeNotices(
 
 function warningAbout(peer: NodeName, self: NodeName, membership: Membership): Condition | null {
   const { isolation, takeoverHold } = membership;
-  const confirm = `If ${peer} is powered off, run: hb fence confirm ${peer}`;
   if (takeoverHold.nodes.includes(peer)) {
     return conditionOf(
       "takeover_held",
       `Takeover held back: ${peer} sends heartbeats but does not receive them, and may be ` +
-        `running resources. Check the network and the firewall on ${peer}. ${confirm}`,
+        `running resources. Check the network and the firewall on ${peer}`,
       { node: peer },
     );
   }
@@ -58,7 +58,8 @@ function warningAbout(peer: NodeName, self: NodeName, membership: Membership): C
     return conditionOf(
       "node_isolated",
       `Node isolated: this node reaches neither ${peer} nor a ping node, so it has no ` +
-        `quorum and does not take over. Check the network and the firewall on this node. ${confirm}`,
+        `quorum and does not take over. Check the network and the firewall on this node. ` +
+        `If ${peer} is powered off, run: hb fence confirm ${peer}`,
       { node: self },
     );
   }

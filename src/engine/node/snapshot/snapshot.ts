@@ -206,6 +206,8 @@ export interface NodeView {
    * - unseen: it has sent no heartbeat since the local daemon started.
    */
   readonly because: "heard" | "left" | "silent" | "unseen" | "self";
+  /** Set if a peer that counts as unreachable sends unverified heartbeats, or its service answers. */
+  readonly stillAnswers?: true;
   readonly generation: number | null;
   /** The time since the peer's last heartbeat. Null if none has arrived, and for the local node. */
   readonly heardAgo: Millis | null;

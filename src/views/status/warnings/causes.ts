@@ -9,7 +9,8 @@ import {
   type Severity,
 } from "../../../model/mod.ts";
 import type { StatusDocument } from "../document.ts";
-import { hasLostNetwork, localNodeOf } from "../queries.ts";
+import { allReportedResources, hasLostNetwork, localNodeOf } from "../queries.ts";
+import { runsStray } from "./strays.ts";
 
 export interface FoldedCondition extends Condition {
   /** The conditions that follow from this one, directly or indirectly. */
@@ -21,11 +22,14 @@ type Relation = (cause: Condition, effect: Condition, document: StatusDocument) 
 
 const always: Relation = () => true;
 const sameNode: Relation = (cause, effect) => cause.node === effect.node;
+const sameSubject: Relation = (cause, effect) =>
+  cause.node === effect.node && cause.resource === effect.resource;
 
 /** A direct link also fails if the peer loses power, so a failed link alone proves nothing. */
 const cutsOff: Relation = ({ node }, _, { snapshot }) => {
   const self = localNodeOf(snapshot);
-  return self?.name === node && hasLostNetwork(self);
+  const hasNoInterface = snapshot.links.every(({ up, why }) => !up && why.endsWith("not exist"));
+  return self?.name === node && (hasLostNetwork(self) || hasNoInterface);
 };
 
 /** This node still has a network, and its failed links lead only to the lost node. */
@@ -64,6 +68,16 @@ const sameGroup: Relation = (cause, effect, document) =>
     return [cause, effect].every((one) => group.includes(unitNameOf(one, document)));
   });
 
+/** Limits a relation to a stray copy beside which hb has failed to run the resource. */
+const ifDisplaced = (relation: Relation): Relation => (cause, effect, document) =>
+  relation(cause, effect, document) &&
+  document.snapshot.nodes.some((node) =>
+    node.name === cause.node && runsStray(node, cause.resource)
+  ) &&
+  allReportedResources(document.snapshot).some(({ resource, here }) =>
+    resource.id === cause.resource && here.node === cause.node && here.lastFailure !== null
+  );
+
 const NETWORK_LOSS = {
   node_isolated: sameNode,
   vip_unreachable: sameNode,
@@ -71,6 +85,9 @@ const NETWORK_LOSS = {
   node_unreachable: cutsOff,
   arbiter_unreachable: cutsOff,
   no_quorum: cutsOff,
+  waiting_for_all: cutsOff,
+  takeover_held: cutsOff,
+  node_never_seen: cutsOff,
   failover_impossible: obstructs,
 };
 
@@ -97,15 +114,29 @@ export const CONSEQUENCES: {
   },
   connectivity_lost: NETWORK_LOSS,
   node_isolated: { node_unreachable: cutsOff, no_quorum: cutsOff },
+  one_way_connectivity: { no_quorum: always, failover_impossible: obstructs },
   no_quorum: {
     no_dc: always,
     not_running: always,
     resource_blocked: always,
     failover_impossible: always,
   },
-  takeover_held: { node_unreachable: sameNode, not_running: always, resource_blocked: always },
+  takeover_held: {
+    node_unreachable: sameNode,
+    node_never_seen: sameNode,
+    resource_state_unknown: sameNode,
+    not_running: always,
+    resource_blocked: always,
+  },
   node_unclean: NODE_LOSS,
   node_unreachable: NODE_LOSS,
+  stray_resource: {
+    service_failed: ifDisplaced(sameGroup),
+    not_running: ifDisplaced(sameGroup),
+    resource_blocked: ifDisplaced(sameGroup),
+    node_not_ready: ifDisplaced(sameSubject),
+    failover_impossible: ifDisplaced(obstructs),
+  },
   service_failed: {
     // The address runs without the service, so its loss is news.
     not_running: sameUnit,

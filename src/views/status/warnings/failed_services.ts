@@ -11,6 +11,7 @@ import type {
 import type { StatusDocument } from "../document.ts";
 import { joinWithAnd } from "../format.ts";
 import { isTargetRoleStopped } from "../queries.ts";
+import { runsStray } from "./strays.ts";
 
 /** From the third failure on, a start proves nothing for this long, because the program may exit. */
 const CRASH_LOOP: Millis = 10_000;
@@ -50,9 +51,11 @@ export function failedServicesOf(
 export const warnOfFailedServices = ({ snapshot, madeAt }: StatusDocument): readonly Condition[] =>
   failedServicesOf(snapshot, madeAt).map(({ id, on }) => {
     const reasons = on.map(({ lastFailure }) => lastFailure?.reason || lastFailure?.meaning);
+    const isStray = snapshot.nodes.some((node) => runsStray(node, id));
     return conditionOf(
       "service_failed",
-      `Service failed: ${id} works on no node. It has failed on ` +
+      `Service failed: ${id} ${isStray ? "runs only outside of hb" : "works on no node"}. ` +
+        "It has failed on " +
         `${joinWithAnd(on.map(({ node }) => node))}: ${[...new Set(reasons)].join("; ")}. ` +
         `Fix the cause, then run: hb cleanup ${id}`,
       { resource: id },

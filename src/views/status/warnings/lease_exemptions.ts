@@ -4,6 +4,7 @@
  */
 import { type Condition, conditionOf, type ResourceId } from "../../../model/mod.ts";
 import type { ClusterStatusSnapshot } from "../../../engine/node/mod.ts";
+import { mayBeOff } from "../fence_state.ts";
 import { joinWithAnd } from "../format.ts";
 
 const MAX_NAMED = 5;
@@ -37,14 +38,16 @@ export const describeUnacknowledgedMaintenance = (
 export function warnOfResourcesOnOfflineNodes(
   { nodes, units }: ClusterStatusSnapshot,
 ): readonly Condition[] {
-  return nodes.flatMap(({ name, maintenance, mayRun = [] }) => {
+  return nodes.flatMap((node) => {
+    const { name, maintenance, mayRun = [] } = node;
     if (maintenance || mayRun.length === 0) return [];
     const managed = units.flatMap(({ resources }) => resources)
       .flatMap(({ id, managed }) => managed && mayRun.includes(id) ? id : []);
     return managed.length === 0 ? [] : conditionOf(
       "resource_state_unknown",
       `Unknown resource state on ${name}: ${named(managed)} may still run there, which can block ` +
-        `a failover. Bring ${name} online or, if it is powered off, run: hb fence confirm ${name}`,
+        `a failover. Bring ${name} online` +
+        (mayBeOff(node) ? ` or, if it is powered off, run: hb fence confirm ${name}` : ""),
       { node: name },
     );
   });

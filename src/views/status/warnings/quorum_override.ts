@@ -4,6 +4,7 @@
  */
 import { type Condition, conditionOf, type NodeName } from "../../../model/mod.ts";
 import type { ClusterStatusSnapshot } from "../../../engine/node/mod.ts";
+import { mayBeOff } from "../fence_state.ts";
 import { joinWithAnd } from "../format.ts";
 import { isNodeUp } from "../queries.ts";
 
@@ -21,7 +22,10 @@ export const unreachableNodeNames = ({ nodes }: ClusterStatusSnapshot): readonly
 export function quorumOverrideSuggestion(snapshot: ClusterStatusSnapshot): string {
   const { arbiter, config, links, properties, quorum } = snapshot;
   const missing = unreachableNodeNames(snapshot);
-  const isPeerRunning = arbiter?.problem === null && missing.some((one) => one === arbiter.holder);
+  const isPeerRunning = snapshot.nodes.some((node) =>
+    missing.includes(node.name) &&
+    (!mayBeOff(node) || (arbiter?.problem === null && node.name === arbiter.holder))
+  );
   const isDisconnected = links.every(({ up }) => !up);
   const isUseless = missing.length === 0 || quorum.votes * 2 > quorum.of || isDisconnected ||
     config.outdated || isPeerRunning ||

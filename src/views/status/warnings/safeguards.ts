@@ -4,6 +4,7 @@ import type { ClusterStatusSnapshot, NodeView } from "../../../engine/node/mod.t
 import {
   describeLastFenceFailure,
   fenceDeviceMonitorFailuresOf,
+  mayBeOff,
   uncleanReasonOf,
 } from "../fence_state.ts";
 import { countReachablePingNodes, nodesWithUnarmedWatchdog } from "../text/screen_safeguards.ts";
@@ -37,9 +38,9 @@ function warnOfUnclean(node: NodeView, snapshot: ClusterStatusSnapshot): readonl
   const { name } = node;
   const problem = describeLastFenceFailure(name, snapshot);
   const trouble = problem === null ? "" : `. Fencing has FAILED so far (${problem})`;
-  const remedy = isNodeUp(node)
-    ? ""
-    : `. If you are sure that the node is powered off, run: hb fence confirm ${name}`;
+  const remedy = mayBeOff(node)
+    ? `. If you are sure that the node is powered off, run: hb fence confirm ${name}`
+    : "";
   return [
     conditionOf(
       "node_unclean",

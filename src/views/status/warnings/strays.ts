@@ -6,7 +6,7 @@ import {
   type NodeName,
   type StrayResource,
 } from "../../../model/mod.ts";
-import type { ClusterStatusSnapshot } from "../../../engine/node/mod.ts";
+import type { ClusterStatusSnapshot, NodeView } from "../../../engine/node/mod.ts";
 import { isNodeUp } from "../queries.ts";
 
 interface StrayOnNode {
@@ -17,6 +17,13 @@ interface StrayOnNode {
 export const strayResourcesOf = ({ nodes }: ClusterStatusSnapshot): readonly StrayOnNode[] =>
   nodes.filter(isNodeUp).flatMap(({ name: node, strays = [] }) =>
     strays.map((stray) => ({ node, stray }))
+  );
+
+/** True if a copy of the resource runs on the node outside of hb. */
+export const runsStray = (node: NodeView, id: string | null): boolean =>
+  isNodeUp(node) &&
+  (node.strays ?? []).some(({ resource, kind }) =>
+    resource === id && (kind === "unit" || kind === "service")
   );
 
 export const warnOfStrayResources = (snapshot: ClusterStatusSnapshot): readonly Condition[] =>
