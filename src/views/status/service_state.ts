@@ -135,5 +135,6 @@ function whyNotRunning(unit: UnitView, snapshot: ClusterStatusSnapshot): string 
   const failed = resources.find(({ on }) => on.some(({ state }) => state === "failed"));
   if (failed !== undefined) return `${name} is not running: ${failed.id} has failed`;
   const isPartial = activeResourceStatesOf(unit, snapshot).length > 0;
+  if (isPartial && unit.clone?.promotable) return `${name} is promoted on no node`;
   return isPartial ? `${name} is only partly running` : `${name} is not running`;
 }

@@ -4,6 +4,7 @@ import { conditionOf } from "../../../src/model/mod.ts";
 import type { Page } from "playwright-core";
 import { screenshotFile, withVersion } from "../../contracts/docs/screenshots.ts";
 import { BROKEN_STANDBY_STATUS, CRITICAL_STATUS, HEALTHY_STATUS } from "./status_fixtures.ts";
+import { FAULTS } from "../../unit/engine/node/page_faults.ts";
 import { eventually } from "../../support/eventually.ts";
 import { BrowserFixture, CHROMIUM } from "./browser_fixture.ts";
 import { FIND_LOW_CONTRAST_SCRIPT, FIND_UNLABELLED_CONTROLS_SCRIPT } from "./legibility.ts";
@@ -160,6 +161,30 @@ browserTest(
           await page.context().close();
         }
       }
+    }
+    assertEquals(stage.browserErrors, []);
+  },
+);
+
+browserTest(
+  "the page shows fencing, a witness, a promotion and a partition legibly on a phone",
+  async (stage) => {
+    const shown: Readonly<Record<keyof typeof FAULTS, readonly [string, RegExp]>> = {
+      fencing: ["#node-n1", /OFFLINE\s+fenced/],
+      manualFencing: ["#warnings code", /^hb fence confirm n1$/],
+      witness: ["#node-n3", /quorum vote only/],
+      promotion: ["#resources", /Promoted\s+n2/],
+      noPrimary: ["h1", /dbs is promoted on no node/],
+      partition: ["header", /NO quorum: 1 of 3 votes/],
+    };
+    for (const fault of Object.keys(FAULTS) as (keyof typeof FAULTS)[]) {
+      stage.document = FAULTS[fault]().document;
+      const [selector, text] = shown[fault];
+      const page = await stage.page(360);
+      assertMatch(await page.locator(selector).first().innerText(), text, fault);
+      assertEquals(await page.evaluate("document.documentElement.scrollWidth"), 360, fault);
+      assertEquals(await page.evaluate(FIND_LOW_CONTRAST_SCRIPT), [], fault);
+      await page.context().close();
     }
     assertEquals(stage.browserErrors, []);
   },

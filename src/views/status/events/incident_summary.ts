@@ -248,11 +248,14 @@ function actionsOf(events: readonly DescribedIncidentEvent[]): readonly string[]
       case "stoodIn":
         for (const resource of event.resources) add("Stood in for", node, resource);
         break;
+      case "fencingFailed":
+        // The event's own text suggests a confirmation, which may no longer be safe.
+        add(`Fencing failed: ${event.node}: ${event.why}`);
+        break;
       case "standInAbandoned":
       case "daemonHung":
       case "drained":
       case "fenced":
-      case "fencingFailed":
       case "severalHolders":
       case "blocked":
         add(describeEvent(event).text);

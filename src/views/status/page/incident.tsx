@@ -83,6 +83,10 @@ function downtimeOf(
       .map(({ name }) => name),
   );
   const others = activity.flatMap(({ unit, spans }) => {
+    const last = spans.at(-1);
+    if (last?.on === null && last.from <= to + MARGIN) {
+      return `the state of ${unit} has been unknown for ${formatElapsedTime(madeAt - last.from)}`;
+    }
     const outage = outagesIn(spans)
       .findLast((one) => one.from <= to + MARGIN && (one.to ?? Infinity) >= from - MARGIN);
     if (outage === undefined) return [];

@@ -67,6 +67,8 @@ function Node({ row, screen: { rows, document } }: NodeCardProps) {
           ? "quorum vote only"
           : node !== undefined && isInLocalClusterPartition(node)
           ? "no active resources"
+          : node?.stopEvidence === "fenced"
+          ? "fenced"
           : "resource state unknown"}
       </p>
       {duties.length > 0 && <small>{duties.join(" · ")}</small>}

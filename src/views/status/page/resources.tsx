@@ -10,6 +10,7 @@ import {
   resourceStateLabel,
   summarizeCloneInstances,
 } from "../../crm_mon/mod.ts";
+import { isNodeSilentAndNotFenced } from "../fence_state.ts";
 import type { StatusRenderInput } from "../text/section.ts";
 import { StatusIcon } from "./marks.tsx";
 
@@ -18,6 +19,7 @@ export function ResourcesSection({ screen: { rows, document } }: { screen: Statu
   const addresses = new Map<string, ResourceView["addresses"]>(
     resources.map(({ id, addresses }) => [id, addresses]),
   );
+  const unknown = document.snapshot.nodes.filter(isNodeSilentAndNotFenced).map(({ name }) => name);
   const draw = (row: ResourceRow) => <Resource row={row} addresses={addresses.get(row.id)} />;
   return (
     <section id="resources">
@@ -29,7 +31,9 @@ export function ResourcesSection({ screen: { rows, document } }: { screen: Statu
               <h3>{formatGroupOrCloneTitle(unit)}</h3>
               <ul>
                 {(unit.kind === "clone" ? summarizeCloneInstances(unit) : [unit]).map((item) =>
-                  item.kind === "nodes" ? <NodesRow list={item} /> : resourceRowsIn(item).map(draw)
+                  item.kind === "nodes"
+                    ? withUnknown(item, unknown).map((list) => <NodesRow list={list} />)
+                    : resourceRowsIn(item).map(draw)
                 )}
               </ul>
             </li>
@@ -38,6 +42,15 @@ export function ResourcesSection({ screen: { rows, document } }: { screen: Statu
       </ul>
     </section>
   );
+}
+
+/** crm_mon lists an instance as stopped even if its node is only unreachable. */
+function withUnknown(
+  list: LabelledNodeList,
+  unknown: readonly string[],
+): readonly LabelledNodeList[] {
+  return [...Map.groupBy(list.names, (name) => unknown.includes(name) ? "Unknown" : list.word)]
+    .map(([word, names]) => ({ ...list, word, names }));
 }
 
 const NodesRow = ({ list: { word, names, condition } }: { list: LabelledNodeList }) => (
