@@ -82,7 +82,7 @@ async function shutDownSite(primary: LabNode, standby: LabNode, pair: Pair): Pro
   const copied = new Set(await pair.storedOn(standby));
   await hb(primary, "standby", standby.name);
   await pair.serving();
-  await hb(primary, "standby", primary.name);
+  await hb(primary, "standby", primary.name, "--force");
   for (const node of pair.nodes) await node.stop();
   await loseSite(pair, primary, 0);
   return new Set(pair.writer.committed).difference(copied);
