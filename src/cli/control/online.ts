@@ -13,7 +13,7 @@ import {
 import { findServingFault, statelessUnitsOf } from "./serving_fault.ts";
 import { carryOut, type ProtectedOrder } from "./protected_order.ts";
 import { nodeOf } from "./standby.ts";
-import { isAdministrator } from "./verdict.ts";
+import { findFailedStart, isAdministrator } from "./verdict.ts";
 
 export const onlineCommand: Command = {
   name: "online",
@@ -45,7 +45,7 @@ export const onlineCommand: Command = {
       affects,
       hasSequel: true,
       judge: async (document) => {
-        const progress = judgeOnline(node, isAdministrator(io), document);
+        const progress = judgeOnline(node, isAdministrator(io), before, document);
         if (progress.kind !== "done" || progress.unconfirmed !== undefined || !hasSites) {
           return progress;
         }
@@ -68,6 +68,7 @@ export const onlineCommand: Command = {
 function judgeOnline(
   node: NodeName,
   mayFail: boolean,
+  before: StatusDocument,
   document: StatusDocument,
 ): ControlRequestProgress {
   const { snapshot } = document;
@@ -82,7 +83,10 @@ function judgeOnline(
   if (view.standing === "offline") {
     return { kind: "done", text: ended, more: ["the node is still OFFLINE"] };
   }
-  const fault = findServingFault(view, document);
+  const failed = findFailedStart(node, before, document);
+  const fault = failed
+    ? { text: failed, isFatal: true, mayRecover: false }
+    : findServingFault(view, document);
   return {
     kind: "done",
     text: `${node} is online and may run resources again`,

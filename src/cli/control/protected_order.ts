@@ -72,12 +72,13 @@ class Verdict {
     this.#brokenAt = isBroken ? this.#brokenAt ?? this.io.now() : undefined;
     const isOverdue = this.io.now() - (this.#brokenAt ?? Infinity) >= GRACE &&
       !this.given.values.has("timeout");
-    if (loss && isOverdue && (undo || progress.kind === "done")) {
+    if (loss && isOverdue && undo) {
       return { kind: "failed", text: loss.text };
     }
     if (progress.kind !== "done") return progress;
     if (loss !== undefined) {
-      const isBrief = loss.state === "untested" || (isBroken && !this.given.values.has("timeout"));
+      const isBrief = loss.state === "untested" ||
+        (isBroken && undo !== undefined && !this.given.values.has("timeout"));
       return isBrief || loss.state === "changing"
         ? { kind: "waiting", what: loss.text, isBrief }
         : { kind: "failed", text: loss.text, mayRecover: loss.state !== "down" };
@@ -156,15 +157,26 @@ async function restore(
     ),
   );
   for (const [resource, node] of strays) {
-    await submit({ what, path: "/control/move", body: { resource, node, force: true } }, args, io);
+    const body = { resource, node, force: true };
+    if (!(await submit({ what, path: "/control/move", body }, args, io)).ok) {
+      strays.delete(resource);
+    }
   }
   const judge = (document: StatusDocument): ControlRequestProgress => {
-    const [loss] = findLosses(losses.map(({ service }) => service), document);
+    const [loss] = findLosses(verdict.working.filter(({ unit }) => units.includes(unit)), document);
     const places = document.snapshot.units.filter(({ name }) => units.includes(name))
-      .map((unit) => `${unit.name} runs on ${firstActiveNodeOf(unit, document.snapshot)}`);
-    return loss === undefined
-      ? { kind: "done", text, more: [...places, ...advice === undefined ? [] : [advice]] }
-      : { kind: "waiting", what: loss.text };
+      .map((unit) => ({ name: unit.name, node: firstActiveNodeOf(unit, document.snapshot) }));
+    const late = places.find(({ name, node }) =>
+      node === null || node !== (strays.get(name) ?? node)
+    );
+    const awaited = loss?.text ?? (late && `${late.name} has not returned`);
+    const more = [
+      ...places.map(({ name, node }) => `${name} runs on ${node}`),
+      ...advice ? [advice] : [],
+    ];
+    return awaited === undefined
+      ? { kind: "done", text, more }
+      : { kind: "waiting", what: awaited, isBrief: loss?.state === "untested" };
   };
   await awaitEffect({ what, affects: units, judge }, start, args, io);
 }

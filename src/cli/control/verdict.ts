@@ -30,7 +30,7 @@ export interface Loss {
    * - `changing`: an operation is in progress, or may follow.
    * - `untested`: it runs, and its check has no result yet.
    * - `unhealthy`: it runs and fails its check, as it may while it warms up.
-   * - `broken`: the same for an address with stateless services, which can return at no cost.
+   * - `broken`: the same for an address that has moved alone, and can return at no cost.
    * - `down`: it runs on no node, and will not.
    */
   readonly state: "changing" | "untested" | "unhealthy" | "broken" | "down";
@@ -81,7 +81,15 @@ const SEVERITY: readonly Loss["state"][] = ["down", "broken", "unhealthy", "chan
 export function findLosses(working: readonly Working[], document: StatusDocument): readonly Loss[] {
   if (describeMissingQuorum(document.snapshot) !== null) return [];
   const [up, index] = [upNodeNames(document.snapshot), indexOf(document)];
+  // An address may wait for a database that moves with it, and whose return is no cheaper.
+  const hasMovedState = working.some(({ id, node }) => {
+    const { stateless, addresses } = index.get(id)?.resource ?? { stateless: true };
+    return !stateless && addresses === undefined && !isSound(reportOn(node, id, index));
+  });
   return working.flatMap((one) => lossOf(one, up, index) ?? [])
+    .map((loss): Loss =>
+      loss.state === "broken" && hasMovedState ? { ...loss, state: "unhealthy" } : loss
+    )
     .sort((one, other) => SEVERITY.indexOf(one.state) - SEVERITY.indexOf(other.state));
 }
 
@@ -119,7 +127,8 @@ function faultOn(
   unit: UnitView,
   index: Index,
 ): Loss | undefined {
-  const isCheap = unit.resources.every(({ addresses }) => addresses !== undefined);
+  const isCheap = node !== service.node &&
+    unit.resources.every(({ addresses }) => addresses !== undefined);
   const ids = [service.id, ...service.beside.filter((id) => isWanted(id, index))];
   return ids.flatMap((id): Loss | [] => {
     const { state, check } = reportOn(node, id, index) ?? {};
@@ -142,14 +151,31 @@ function faultOn(
     // A change of the configuration has tried the check that it leaves pending.
     const hasStarted = busy === "start" || node !== service.node || check?.isStarting;
     if ((check?.state === "pending" && hasStarted) || check?.isStale) {
-      // An address has nothing to start, so its page should work immediately.
-      const isAddress = isCheap && id === service.id && busy === "start";
+      // An address has nothing to start, so its page should work at the first attempt.
+      const isAddress = isCheap && id === service.id && check.hasFailed;
       return loss(about("has not passed yet"), isAddress ? "broken" : "untested");
     }
     return state === "started" && busy !== "start"
       ? []
       : loss(`${id} has not started on ${node}`, "changing");
   })[0];
+}
+
+/** Describes a start that has failed on the node since the status `before`. */
+export function findFailedStart(
+  node: NodeName,
+  before: StatusDocument,
+  now: StatusDocument,
+): string | undefined {
+  const [earlier, index] = [indexOf(before), indexOf(now)];
+  return index.keys().flatMap((id) => {
+    const { state, lastFailure: failure } = reportOn(node, id, index) ?? {};
+    const isNew = failure?.action === "start" && state !== "started" &&
+      failure.wall !== reportOn(node, id, earlier)?.lastFailure?.wall;
+    return isNew && !index.get(id)?.unit.clone
+      ? [`${id} has failed to start there: ${failure.reason || failure.meaning}`]
+      : [];
+  }).next().value;
 }
 
 /** True while a start or promotion of the units or resources runs. It has its own timeout. */

@@ -167,6 +167,8 @@ export const HEALTH_CHECK_STATUS_SCHEMA = v.object({
   reaction: v.optional(v.picklist(CHECK_REACTIONS)),
   /** Beside `pending`: the check fails for a reason that should pass, and no start waits for it. */
   isStarting: v.optional(v.boolean()),
+  /** Beside `pending`: the last attempt has failed. */
+  hasFailed: v.optional(v.boolean()),
   /** Beside `passing`: its address has arrived on this node, and the check has yet to pass there. */
   isStale: v.optional(v.boolean()),
   /** Beside `passing`: the last error of a check that fails often, and no more often than on peers. */

@@ -2,10 +2,10 @@
  * Requests the pages that addresses declare, and each server's sites. The two have separate queues,
  * so that a hung site delays no page.
  */
-import { createHash } from "node:crypto";
 import { getOrInsertComputed } from "../../../base/mod.ts";
 import { ipAddressesAddedByResource } from "../../../config/mod.ts";
 import {
+  CHECKED_PAGE,
   FAILS,
   healthCheckEndpoint,
   isIpAddressAgent,
@@ -16,6 +16,7 @@ import {
   type Site,
   type SiteAnswers,
   type SiteInterest,
+  siteOfKey,
 } from "../../../model/mod.ts";
 import { guard } from "../../../host/system/guard.ts";
 import { loopbackFor } from "../probe/local_check.ts";
@@ -65,7 +66,9 @@ export class SiteSurvey {
 
   #update(): void {
     this.#pages.update(this.#pageLists, this.#interest);
-    this.#sites.update(serversSites(this.#resources, this.#scanned), this.#interest);
+    const lists = serversSites(this.#resources, this.#scanned)
+      .map((list) => withForeignSites(list, this.#interest.get(list.resource)?.foreign ?? []));
+    this.#sites.update(lists, this.#interest);
   }
 
   #note(queue: number, answers: readonly SiteAnswers[]): void {
@@ -73,9 +76,6 @@ export class SiteSurvey {
     this.report(this.#answers.flat());
   }
 }
-
-const digestOf = (value: unknown): string =>
-  createHash("sha256").update(JSON.stringify(value)).digest("hex").slice(0, 12);
 
 /** The active node uses loopback too, so that the nodes' answers can be compared. */
 const declaredPages = (resources: readonly ResourceConfig[]): readonly SiteList[] =>
@@ -85,6 +85,7 @@ const declaredPages = (resources: readonly ResourceConfig[]): readonly SiteList[
     const own = ipAddressesAddedByResource(address, index).map((one) => one.address);
     const redirect = (one: string): string => own.includes(one) ? loopbackFor(one) : one;
     const target: Target = {
+      site: CHECKED_PAGE,
       key: JSON.stringify([resource, check]),
       rest: Math.max(PAGE_REST, check.interval),
       request: async () =>
@@ -93,7 +94,7 @@ const declaredPages = (resources: readonly ResourceConfig[]): readonly SiteList[
     return { resource, targets: [target] };
   });
 
-/** Sorting and hashing thousands of sites takes time, so a list lasts as long as its scan. */
+/** A list lasts as long as its scan, because a new one costs a report. */
 const LISTS = new WeakMap<ResourceConfig, WeakMap<readonly ScannedSite[], SiteList>>();
 const NO_SITES: readonly ScannedSite[] = [];
 
@@ -101,13 +102,15 @@ const serversSites = (
   resources: readonly ResourceConfig[],
   scanned: ReadonlyMap<ResourceId, readonly ScannedSite[]>,
 ): readonly SiteList[] =>
-  resources.filter(({ stateless }) => stateless).map((server) => {
-    const [lists, sites] = [
-      getOrInsertComputed(LISTS, server, () => new WeakMap()),
-      scanned.get(server.id) ?? NO_SITES,
-    ];
-    return getOrInsertComputed(lists, sites, () => listOf(server, sites, resources));
-  }).filter(({ targets }) => targets.length > 0);
+  resources.filter(({ stateless, compare, check }) => stateless && (compare ?? check?.dns)).map(
+    (server) => {
+      const [lists, sites] = [
+        getOrInsertComputed(LISTS, server, () => new WeakMap()),
+        scanned.get(server.id) ?? NO_SITES,
+      ];
+      return getOrInsertComputed(lists, sites, () => listOf(server, sites, resources));
+    },
+  );
 
 /** A page that an address declares concerns only that address, so the server's list omits it. */
 function listOf(
@@ -129,10 +132,22 @@ function listOf(
     ...root,
     ...scanned.filter(({ name, port }) => !declared.has(`${name} ${port}`)),
   ];
-  const targets = sites.map((site): Target => ({
-    key: `${resource} ${keyOfSite(site)} ${site.version}`,
-    rest: SITE_REST,
-    request: () => requestSite(site),
-  }));
-  return { resource, basis: digestOf(sites.map(keyOfSite)), targets };
+  return { resource, targets: sites.map((site) => targetOf(resource, site, site.version)) };
+}
+
+const targetOf = (resource: ResourceId, site: Site, version = ""): Target => ({
+  site: keyOfSite(site),
+  key: `${resource} ${keyOfSite(site)} ${version}`,
+  rest: SITE_REST,
+  request: () => requestSite(site),
+});
+
+/** Clients request such a site from this node too after a move. */
+function withForeignSites(list: SiteList, keys: readonly string[]): SiteList {
+  if (keys.length === 0) return list;
+  const { resource, targets } = list;
+  const foreign = [...new Set(keys).difference(new Set(targets.map(({ site }) => site)))]
+    .flatMap((key) => siteOfKey(key) ?? [])
+    .map((site): Target => ({ ...targetOf(resource, site), isForeign: true }));
+  return { resource, targets: [...targets, ...foreign] };
 }

@@ -10,7 +10,6 @@
 import {
   areEqualAnswers,
   type Millis,
-  type ResourceId,
   type SiteAnswer,
   type SiteAnswers,
   type SiteInterest,
@@ -21,6 +20,9 @@ import { awaitWithTimeout } from "../../../host/system/time_limit.ts";
 import type { SiteResponse } from "../probe/request_site.ts";
 
 export interface Target {
+  /** The site's key in the answers. */
+  readonly site: string;
+  readonly isForeign?: true;
   /** A target with another key has no history, so it is requested first. */
   readonly key: string;
   /** The time between two routine requests. */
@@ -129,19 +131,15 @@ export class SiteWatch {
 
   #turns(): readonly Turn[] {
     return this.#lists.flatMap(({ resource, targets }) =>
-      targets.map((target, at): Turn => {
+      targets.map((target): Turn => {
         const last = this.#history.get(target.key);
         if (last === undefined) return { target, due: 0, rank: 1 };
         if (last.answer?.isNew) return { target, due: last.at + last.count * RETRY, rank: 0 };
-        return this.#isDisputed(resource, at)
+        return this.#interest.get(resource)?.disputed.includes(target.site)
           ? { target, due: last.at + DISPUTE + last.duration, rank: 0 }
           : { target, due: last.at + target.rest + 20 * last.duration, rank: 2 };
       })
     );
-  }
-
-  #isDisputed(resource: ResourceId, at: number): boolean {
-    return this.#interest.get(resource)?.includes(at) === true;
   }
 
   async #request({ key, request }: Target): Promise<SiteResponse> {
@@ -162,10 +160,17 @@ export class SiteWatch {
 
   #publish(): void {
     [this.#reportAt, this.#reportedAt] = [Infinity, this.now()];
-    this.report(this.#lists.map(({ resource, basis, targets }) => ({
+    this.report(this.#lists.map(({ resource, targets }) => ({
       resource,
-      basis,
-      answers: targets.map(({ key }) => this.#history.get(key)?.answer ?? null),
+      answers: targets.flatMap(({ site, key, isForeign }): SiteAnswers["answers"] => {
+        const answer = this.#history.get(key)?.answer ?? null;
+        // An entry without the mark would claim that this node's configuration names the site.
+        return !isForeign
+          ? [[site, answer]]
+          : answer === null
+          ? []
+          : [[site, { ...answer, isForeign }]];
+      }),
     })));
   }
 }

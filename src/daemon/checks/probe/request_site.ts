@@ -56,7 +56,7 @@ export function responseFrom(result: HealthCheckResult, what: string, fault: num
 }
 
 const textOf = (what: string, detail: string): string =>
-  truncateWithEllipsis(`${what}: ${detail}`, MAX_TEXT);
+  truncateWithEllipsis(`${what} returns: ${detail}`, MAX_TEXT);
 
 async function requestZone(site: Site): Promise<SiteAnswer | null> {
   const { name, address: host, port, hasSerial } = site;

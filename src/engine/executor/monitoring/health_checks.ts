@@ -642,8 +642,9 @@ export class HealthCheckScheduler {
   #report(
     watch: Watch,
     state: HealthCheckStatus["state"],
-    { cause, detail, certificate, symptom, reaction, isStarting, isStale, frequentError }:
+    { verdict, cause, detail, certificate, symptom, reaction, isStarting, isStale, frequentError }:
       & Pick<HealthCheckResult, "cause" | "detail">
+      & Partial<Pick<HealthCheckResult, "verdict">>
       & Pick<
         HealthCheckStatus,
         "certificate" | "symptom" | "reaction" | "isStarting" | "isStale" | "frequentError"
@@ -663,6 +664,7 @@ export class HealthCheckScheduler {
       ...reaction && { reaction },
       ...isStarting && { isStarting },
       ...isStale && { isStale },
+      ...state === "pending" && verdict === "failed" && { hasFailed: true },
       ...frequentError && { frequentError },
     };
     const events = recordHealthCheckStatus(watch.record, status);

@@ -39,7 +39,7 @@ import {
 } from "./host_facts.ts";
 import { type Generations, JoinScans } from "./join_scans.ts";
 import { explainOccupiedPort, isWildcard, portsInUse, zoneThatCloses } from "./ports.ts";
-import { comparableAmong, disputedIn, withoutCheckedPage } from "./sites.ts";
+import { comparableAmong, interestIn, withoutCheckedPage } from "./sites.ts";
 
 const MAX_PORTS = 64;
 const MAX_GAPS = 8;
@@ -211,11 +211,7 @@ export class ObservationTracker {
     ) {
       return [];
     }
-    const lists = new Map(this.#report?.sites?.map((one) => [one.resource, one]));
-    const entries = ids.map((id) => {
-      const list = lists.get(id);
-      return [id, list === undefined ? [] : disputedIn(list, peers)] as const;
-    });
+    const entries = ids.map((id) => [id, interestIn(id, this.#report, peers)] as const);
     this.#interest = { inputs, text: JSON.stringify(entries) };
     return this.#interest.text === last.text
       ? []
@@ -273,7 +269,7 @@ export class ObservationTracker {
     );
     const comparable = new Set(this.#comparable.ids);
     const sites = (this.#host.sites ?? []).filter(({ resource, answers }) =>
-      comparable.has(resource) && (answers.every((one) => !one?.fault) || mayRun(resource))
+      comparable.has(resource) && (answers.every(([, one]) => !one?.fault) || mayRun(resource))
     ).map((list) => withoutCheckedPage(list, resources));
     const routes = (this.#host.routes ?? []).slice(0, MAX_PORTS)
       .filter(({ resource, isPresent }) => isPresent || mayRun(resource));

@@ -9,6 +9,7 @@
 import { getOrInsertComputed } from "../../../base/mod.ts";
 import {
   areEqualAnswers,
+  CHECKED_PAGE,
   type ClusterConfig,
   colocatedUnits,
   companionsOf,
@@ -21,7 +22,9 @@ import {
   type ResourceConfig,
   type ResourceId,
   type ResourceReport,
+  type SiteAnswer,
   type SiteAnswers,
+  type SiteInterest,
 } from "../../../model/mod.ts";
 
 export interface FailingSite {
@@ -39,6 +42,7 @@ type Resources = NodeReport["resources"];
 
 /** Limits the requests that a lasting fault of many sites causes. */
 const MAX_DISPUTED = 4;
+const MAX_FOREIGN = 16;
 
 /** A service that is starting or fails has its own warning, and explains a site's failure. */
 export function comparableAmong(
@@ -96,30 +100,48 @@ const areStateless = (services: readonly ResourceConfig[]): boolean =>
 
 /** Where an address runs, its own check tests the page, and loopback may have another site. */
 export const withoutCheckedPage = (list: SiteAnswers, resources: Resources): SiteAnswers =>
-  list.basis === undefined && list.answers[0]?.fault &&
+  list.answers.some(([site, answer]) => site === CHECKED_PAGE && answer?.fault) &&
     resources[list.resource]?.state !== "stopped"
-    ? { ...list, answers: [null] }
+    ? { ...list, answers: [] }
     : list;
 
-const LISTS = new WeakMap<Observations, ReadonlyMap<ResourceId, SiteAnswers>>();
+type Answers = ReadonlyMap<string, SiteAnswer | null>;
 
-function counterpartOf(list: SiteAnswers, peer: Observations): SiteAnswers["answers"] {
-  const other = getOrInsertComputed(
-    LISTS,
-    peer,
-    () => new Map(peer.sites?.map((one) => [one.resource, one])),
-  ).get(list.resource);
-  return other !== undefined && other.basis === list.basis ? other.answers : [];
+const INDEXES = new WeakMap<Observations, ReadonlyMap<ResourceId, Answers>>();
+
+const answersOf = (resource: ResourceId, node: Observations): Answers =>
+  getOrInsertComputed(
+    INDEXES,
+    node,
+    () => new Map(node.sites?.map((one) => [one.resource, new Map(one.answers)])),
+  ).get(resource) ?? new Map();
+
+export function interestIn(
+  resource: ResourceId,
+  own: Observations | undefined,
+  peers: readonly Observations[],
+): NonNullable<ReturnType<SiteInterest["get"]>> {
+  const ours = own && answersOf(resource, own);
+  const select = (limit: number, test: (theirs: SiteAnswer, site: string) => boolean): string[] =>
+    peers.flatMap((peer) =>
+      [...answersOf(resource, peer)].flatMap(([site, theirs]) =>
+        theirs && test(theirs, site) ? site : []
+      )
+        .slice(0, limit)
+    );
+  return {
+    disputed: select(
+      MAX_DISPUTED,
+      (theirs, site) => !areEqualAnswers(ours?.get(site) ?? theirs, theirs),
+    ),
+    foreign: select(
+      MAX_FOREIGN,
+      ({ isForeign }, site) =>
+        !isForeign && site !== CHECKED_PAGE &&
+        (!ours?.has(site) || ours.get(site)?.isForeign === true),
+    ),
+  };
 }
-
-/** The positions of the sites on which a peer disagrees. */
-export const disputedIn = (list: SiteAnswers, peers: readonly Observations[]): readonly number[] =>
-  peers.flatMap((peer) =>
-    counterpartOf(list, peer).flatMap((other, at) => {
-      const own = list.answers[at];
-      return own && other && !areEqualAnswers(own, other) ? at : [];
-    }).slice(0, MAX_DISPUTED)
-  );
 
 /** For each resource, the first site that answers worse on the node than on another. */
 export const findFailingSites = (
@@ -127,13 +149,14 @@ export const findFailingSites = (
   all: ReadonlyMap<NodeName, Observations>,
 ): readonly FailingSite[] =>
   (own.sites ?? []).flatMap((list): FailingSite | [] => {
-    const peers = [...all].map(([name, peer]) => [name, counterpartOf(list, peer)] as const);
-    const worse = list.answers.flatMap((answer, at) => {
+    const peers = [...all].map(([name, peer]) => [name, answersOf(list.resource, peer)] as const);
+    const worse = list.answers.flatMap(([site, answer]) => {
       if (answer?.text === undefined) return [];
-      const [better] =
-        peers.find(([, { [at]: other }]) =>
-          other && !other.isNew && isWorseAnswer(answer, other)
-        ) ?? [];
+      // A default server's answer is no model for a site that only this node has.
+      const [better] = peers.find(([, answers]) => {
+        const other = answers.get(site);
+        return other && !other.isNew && !other.isForeign && isWorseAnswer(answer, other);
+      }) ?? [];
       return better === undefined ? [] : { text: answer.text, better, isNew: answer.isNew };
     });
     const proven = worse.filter(({ isNew }) => !isNew);

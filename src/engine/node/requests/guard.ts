@@ -176,7 +176,9 @@ export function* judge(
       (mustRun ? successors.explain(service, from) : null);
     const remedy = isSiteShutdown(request, view)
       ? "Run hb online for another node"
-      : "Fix the cause";
+      : request.kind === "move" || service.promoted
+      ? "Fix the cause"
+      : `Fix the cause, first run hb stop ${service.unit.name}`;
     if (reason !== null) return { problem: refusal(reason, stranded, remedy) };
   }
 

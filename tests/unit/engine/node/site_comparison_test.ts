@@ -22,7 +22,8 @@ type Answers = (node: NodeName, site: number) => SiteAnswer | null;
 class Pair {
   answers: Answers = () => ({});
   requests = 0;
-  basisOf = (_: NodeName) => "equal";
+  /** Only n1's configuration names the first site. */
+  isUndeployed = false;
   readonly #watches;
 
   constructor(readonly count = 0, readonly rig = new SitesRig({ compares: true })) {
@@ -33,6 +34,7 @@ class Pair {
       // The test takes the steps.
       watch.close();
       const targets = Array.from({ length: count || 1 }, (_, at) => ({
+        site: count ? `${at}` : "",
         key: `${at}`,
         rest: count ? 45_000 : 5000,
         request: () => (this.requests++, Promise.resolve({ answer: this.answers(node, at) })),
@@ -50,8 +52,17 @@ class Pair {
       for (const one of this.#watches) {
         const { node, watch, targets } = one;
         const resource = asResourceId(this.count ? "nginx" : "vip2");
-        one.lists ??= [{ resource, targets, ...this.count > 0 && { basis: this.basisOf(node) } }];
-        watch.update(one.lists, this.rig.siteInterests.get(node) ?? new Map());
+        const interest = this.rig.siteInterests.get(node) ?? new Map();
+        const [first, ...others] = targets;
+        const foreign = interest.get(resource)?.foreign.includes("0")
+          ? [{ ...first!, isForeign: true as const }]
+          : [];
+        one.lists ??= [{ resource, targets }];
+        const lacksSite = this.isUndeployed && node === n2;
+        watch.update(
+          lacksSite ? [{ resource, targets: [...foreign, ...others] }] : one.lists,
+          interest,
+        );
         await watch.step();
       }
       this.rig.during(200);
@@ -126,13 +137,11 @@ Deno.test("a shared backend's failure and recovery never warn, although the node
   }
 });
 
-Deno.test("different lists, unknown answers and the active node's loopback page prove nothing", async () => {
-  const [lists, unknown, page] = [new Pair(3), new Pair(3), new Pair()];
-  lists.basisOf = (node) => node;
-  lists.answers = on(n2, BROKEN);
+Deno.test("unknown answers and the active node's loopback page prove nothing", async () => {
+  const [unknown, page] = [new Pair(3), new Pair()];
   unknown.answers = (node) => node === n1 ? null : BROKEN;
   page.answers = on(n1, BROKEN);
-  for (const pair of [lists, unknown, page]) assertOk(await pair.run(20));
+  for (const pair of [unknown, page]) assertOk(await pair.run(20));
 });
 
 Deno.test("one fresh failure postpones a move, and refuses none", async () => {
@@ -209,5 +218,17 @@ Deno.test("a node that lacks the default route of another warns, and is no succe
     assertMatch(rig.nagios(), first || second ? /Default route missing/ : /^CLUSTER OK/);
     assertEquals(rig.holders, "n1 n1");
     assertMatch(await hb(rig, n1, "move web n2"), first ? /^\[1\].*default route/ : /^\[0\]/);
+  }
+});
+
+Deno.test("a site that only one node's files name is compared, and hides no other", async () => {
+  const cases: [Answers, RegExp][] = [
+    [on(n2, MISSING), /Site fails: nginx answers worse on n2/],
+    [(node, at) => node === n2 && at === 1 ? BROKEN : {}, /Site fails: nginx answers worse on n2/],
+    [on(n1, MISSING), /^CLUSTER OK/],
+  ];
+  for (const [answers, status] of cases) {
+    const pair = Object.assign(new Pair(3), { answers, isUndeployed: true });
+    assertMatch((await pair.run(25)).at(-1)!, status);
   }
 });

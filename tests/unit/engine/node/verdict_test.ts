@@ -1,6 +1,6 @@
 /** Tests that a command fails, and undoes its setting, if a service no longer works after it. */
 import "../../../support/pure.ts";
-import { assertEquals, assertLess, assertMatch } from "@std/assert";
+import { assertEquals, assertLess, assertMatch, assertNotMatch } from "@std/assert";
 import type { ClusterShape } from "../../../support/cluster_config.ts";
 import { hb } from "../../cli/simulated_cluster.ts";
 import { exited } from "../executor/executor_rig.ts";
@@ -41,7 +41,7 @@ Deno.test("a page that fails only on the moved address returns within seconds", 
         node === n2 && one === id && rig.runsOn(n2).includes(address) ? ERROR : usual(node, one);
       const output = await hb(rig, n1, line.replace("UNIT", unit));
       assertMatch(output, /^\[1\][^]*500/, `${id}, ${line}: ${output}`);
-      rig.during(1000);
+      assertNotMatch(output, /runs on (null|n2)/);
       assertEquals(rig.nodesRunning(address), [n1], `${id}, ${line}: ${output}`);
       assertLess(rig.now - start, 12_000, `${id}, ${line}: ${output}`);
     }
@@ -103,4 +103,33 @@ Deno.test("hb start fails for a running service whose check fails, which blocks 
   assertMatch(await hb(rig, n1, "start shop"), /^\[1\].*already, but the health check/);
   assertMatch(await hb(rig, n1, "tool pcs resource enable shop"), /^\[0\]/);
   assertMatch(await hb(rig, n1, "standby"), /^\[0\]/);
+});
+
+Deno.test("an address's slow page, or the slow database beside it, undoes no move", async () => {
+  const slow = new SitesRig().settled();
+  slow.host(n2).duration = ({ attempt, resource }) => attempt && resource.id === "vip2" ? 4500 : 10;
+  assertMatch(await hb(slow, n1, "move blog n2"), /^\[0\]/);
+  const rig = single({
+    groups: ["front: vip prefer n1", "back: db"],
+    resource: { vip: ['agent = "hb:vip"', 'params = { address = "10.0.0.9/24" }', NGINX[1]!] },
+    more: ['[[colocation]]\nresource = "back"\nwith = "front"'],
+  });
+  const end = rig.now + 8000;
+  rig.check = (node) =>
+    node === n2 && rig.now < end
+      ? { verdict: "failed", cause: "refused", detail: "refused" }
+      : null;
+  assertMatch(await hb(rig, n1, "standby"), /^\[0\]/);
+});
+
+Deno.test("hb online fails if its failback's start does, and a refusal suggests hb stop", async () => {
+  const rig = single({ cluster: ["auto_failback = true"] });
+  await hb(rig, n1, "standby");
+  failStart(rig, "n1 start nginx");
+  assertMatch(await hb(rig, n1, "online"), /^\[1\] Node cannot serve.*no port/);
+  assertEquals(rig.nodesRunning("nginx"), [n2]);
+  const pinned = single({
+    more: ['[[location]]\nresource = "web"\nnode = "n2"\nscore = "-INFINITY"'],
+  });
+  assertMatch(await hb(pinned, n1, "standby"), /^\[1\].*hb stop web/);
 });
