@@ -25,8 +25,6 @@ import {
 /** The seconds of docs/operate/readiness.md. A comparison needs one hash and three minutes. */
 const [IMMEDIATELY, SCAN, VERIFICATION, FIREWALL, COMPARISON] = [0, 10, 60, 120, 240];
 
-const HOUR = 3600;
-
 const NEW_PORT = 8082;
 
 const occupy = (port: number): Action =>
@@ -45,15 +43,17 @@ const deployBrokenPages: Action = async (cluster, node) => {
   await deployInVain(cluster, node);
 };
 
-const forgotten = (command: string, undo: string, noticedIn = IMMEDIATELY): Mistake => ({
+const forgotten = (command: string, undo: string): Mistake => ({
   play: sh(command),
-  noticedIn,
+  noticedIn: IMMEDIATELY,
   undo: sh(undo),
 });
 
 export const MISTAKES: Readonly<Record<string, Mistake>> = {
   "forgotten-standby": forgotten("hb standby $node", "hb online $node"),
   "forgotten-ban": forgotten("hb ban web $node", "hb clear web"),
+  "forgotten-maintenance": forgotten("hb maintenance on", "hb maintenance off"),
+  "forgotten-unmanage": forgotten("hb unmanage web", "hb manage web"),
   "forgotten-node-maintenance": {
     ...forgotten("hb maintenance on $node", "hb maintenance off $node"),
     appliesTo: isStandby,
@@ -213,12 +213,6 @@ export const MISTAKES: Readonly<Record<string, Mistake>> = {
     noticedIn: COMPARISON,
     hasCorrectFiles: true,
   },
-};
-
-/** hb takes these for planned work at first, so they run only if the command line names them. */
-export const SLOW: Readonly<Record<string, Mistake>> = {
-  "forgotten-maintenance": forgotten("hb maintenance on", "hb maintenance off", HOUR),
-  "forgotten-unmanage": forgotten("hb unmanage web", "hb manage web", HOUR),
 };
 
 /** Mistakes that hb cannot observe. They fail, so they run only if the command line names them. */

@@ -7,7 +7,7 @@ import type { Shape } from "./shapes.ts";
 import { FAULTS } from "./faults.ts";
 import { GROWTH } from "./growth.ts";
 import { judgeFault, judgeMistake, judgeRoutine } from "./judge.ts";
-import { MISTAKES, SLOW, UNOBSERVABLE } from "./mistakes.ts";
+import { MISTAKES, UNOBSERVABLE } from "./mistakes.ts";
 import { ROUTINE } from "./routine.ts";
 import { type Action, type Mistake, ROLES, type Step } from "./step.ts";
 
@@ -104,7 +104,7 @@ export function expand(word: string, shape: Shape): readonly Turn[] {
   const drawable = drawableOn(shape);
   const [, count, seed] = /^(\d+)@(\d+)$/.exec(word) ?? [];
   if (count !== undefined) return draw(drawable, Number(count), new Random(Number(seed)));
-  const all = [...drawable, ...turnsOf(shape, { ...SLOW, ...UNOBSERVABLE }, judgeMistake)];
+  const all = [...drawable, ...turnsOf(shape, UNOBSERVABLE, judgeMistake)];
   const found = kindsOf(shape)[word] ?? all.filter(({ name }) => `${name}:`.startsWith(`${word}:`));
   assert(
     found.length > 0,

@@ -208,7 +208,7 @@ Deno.test("hb check --against lists the split-brain guarantees that removing a f
   );
   assertMatch(
     compared,
-    /Weaker guarantees:\n(.*\n)* {4}the network is partitioned: exactly one, if .* -> split brain possible\n {8}because /,
+    /Weaker guarantees:\n(.*\n)* {4}the network is partitioned: at most one -> split brain possible\n {8}because /,
   );
 });
 

@@ -288,8 +288,6 @@ const QUIET: readonly (readonly [string, Partial<ClusterShape>, AdminOrAgentRequ
     more: [location('score = "-INFINITY"\nrule = "site ne a"')],
   }],
   ["a disabled resource", {}, { kind: "target", name: "web", role: "stopped" }],
-  ["an unmanaged resource", {}, { kind: "manage", name: "web", on: false }],
-  ["a cluster in maintenance", {}, { kind: "maintenance", node: null, on: true }],
   ["a clone on all nodes", { more: ['[[clone]]\nname = "all"\nof = "web"'], groups: ["web: vip"] }],
 ];
 
@@ -303,6 +301,21 @@ for (const [name, shape, command] of QUIET) {
     assertNotMatch(renderMetrics(document), /hb_failover_ready/);
   });
 }
+
+Deno.test("an unmanaged resource or maintenance suspends the failover, and has no prediction", () => {
+  const commands: readonly AdminOrAgentRequest[] = [
+    { kind: "manage", name: "web", on: false },
+    { kind: "maintenance", node: null, on: true },
+  ];
+  for (const command of commands) {
+    const rig = cluster();
+    request(rig, command);
+    const document = status(rig);
+    assertMatch(nagiosResultOf(document).line, /^CLUSTER WARN: Failover suspended[^;]* \|/);
+    assertNotMatch(headline(document), /ready|readiness/);
+    assertNotMatch(renderMetrics(document), /hb_failover_ready/);
+  }
+});
 
 Deno.test("during a planned move, no node warns that failover is impossible", () => {
   const rig = cluster();

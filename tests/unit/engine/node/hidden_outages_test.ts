@@ -47,6 +47,8 @@ function reboot(rig: ServiceRig, node: NodeName): void {
   rig.run(8000);
 }
 
+const ONLY_SUSPENDED = /^CLUSTER WARN: Failover suspended[^;]* \|/;
+
 Deno.test("an address that a reboot has removed during maintenance warns until it runs", () => {
   const rig = site();
   maintain(rig, true, null);
@@ -60,15 +62,15 @@ Deno.test("an address that a reboot has removed during maintenance warns until i
   rig.host(n2).running.add(asResourceId("vip"));
   rig.sendRequest(n2, { kind: "cleanup", resource: asResourceId("web"), node: null });
   rig.run(3000);
-  assertMatch(rig.nagios(), /^CLUSTER OK/);
+  assertMatch(rig.nagios(), ONLY_SUSPENDED);
 });
 
-Deno.test("manual work and a standby's reboot during maintenance raise no alarm", () => {
+Deno.test("manual work and a standby's reboot during maintenance raise no further warning", () => {
   const rig = site();
   maintain(rig, true, null);
   reboot(rig, n2);
-  assertMatch(rig.nagios(), /^CLUSTER OK/);
+  assertMatch(rig.nagios(), ONLY_SUSPENDED);
   rig.host(n1).running.clear();
   restart(rig, n1);
-  assertMatch(rig.nagios(), /^CLUSTER OK/);
+  assertMatch(rig.nagios(), ONLY_SUSPENDED);
 });
