@@ -42,6 +42,8 @@ const RETRY: Millis = 2000;
 const DISPUTE: Millis = 4000;
 /** A command waits this long for fresh answers. */
 const SWEEP: Millis = 1000;
+/** Outlasts the repetitions that clear an answer which a rate limit has caused. */
+const LIMIT_PAUSE: Millis = 15_000;
 /** A first pass over many sites reports its progress this seldom. */
 const REPORT_PAUSE: Millis = 5000;
 
@@ -114,13 +116,15 @@ export class SiteWatch {
       const { answer, duration = 0 } = this.#history.get(key) ?? {};
       return !answer?.isNew && duration < SWEEP / 2;
     }).sort((one, other) => timeOf(one) - timeOf(other));
+    let isLimited = false;
     for (const target of targets) {
       const [left, last] = [start + SWEEP - this.now(), this.#history.get(target.key)?.answer];
       const response = left > 0 ? await awaitWithTimeout(left, this.#request(target)) : null;
-      if (response === null || (response.isLimited && !last?.fault)) break;
+      isLimited = response?.isLimited === true && !last?.fault;
+      if (response === null || isLimited) break;
     }
-    // A postponed command repeats itself every second.
-    this.#sweepAt = this.now() + 2 * (this.now() - start);
+    // A postponed command repeats itself every second, and must not run into the limit again.
+    this.#sweepAt = this.now() + (isLimited ? LIMIT_PAUSE : 2 * (this.now() - start));
     this.#publish();
     this.#task.runAfter(0);
   }

@@ -150,6 +150,8 @@ export const CONSEQUENCES: {
   node_never_seen: { failover_impossible: obstructs },
   node_not_ready: { failover_impossible: obstructs },
   port_closed: { failover_impossible: obstructs },
+  site_fails: { failover_impossible: obstructs },
+  route_missing: { failover_impossible: obstructs },
   deployment_missed: { failover_impossible: obstructs },
   check_failing: { failover_impossible: obstructs },
   instance_recovering: { failover_impossible: obstructs },

@@ -12,7 +12,8 @@ export function warnOfSuspendedFailover(snapshot: ClusterStatusSnapshot): readon
   const members = new Set(snapshot.units.flatMap(({ statelessClones }) => statelessClones ?? []));
   const paused = snapshot.nodes.flatMap(({ name, maintenance }) => maintenance ? name : []);
   const suspended = snapshot.units.flatMap((unit) => {
-    if (members.has(unit.name) || isTargetRoleStopped(unit)) return [];
+    const isAtRest = isTargetRoleStopped(unit) && !activeOrPromotedNodes(unit, snapshot)?.length;
+    if (members.has(unit.name) || isAtRest) return [];
     const on = paused.length === 0 ? [] : activeOrPromotedNodes(unit, snapshot) ?? [];
     // A clone needs no failover while another instance is monitored.
     const nodes = on.every((node) => paused.some((name) => name === node)) ? on : [];
@@ -23,7 +24,11 @@ export function warnOfSuspendedFailover(snapshot: ClusterStatusSnapshot): readon
       commands: [
         ...snapshot.maintenance ? ["hb maintenance off"] : [],
         ...nodes.map((node) => `hb maintenance off ${node}`),
-        ...unmanaged.some(({ maintenance }) => !maintenance) ? [`hb manage ${unit.name}`] : [],
+        ...unmanaged.some(({ id, maintenance }) =>
+            !maintenance || [id, unit.name].some((one) => snapshot.wishes.managed[one] === false)
+          )
+          ? [`hb manage ${unit.name}`]
+          : [],
       ],
     };
   });

@@ -22,4 +22,5 @@ export const isUnfinishedVerification = (reason: string): boolean =>
   UNFINISHED_VERIFICATION.test(reason);
 
 /** Such a gap names a whole subject, as in "the firewall". The others name a part of one. */
-export const isUnfinishedComparison = (gap: string): boolean => /^(the|ports and) /.test(gap);
+export const isUnfinishedComparison = (gap: string): boolean =>
+  /^(the (?!files of more than)|ports and )/.test(gap);

@@ -22,6 +22,9 @@ type Answers = (node: NodeName, site: number) => SiteAnswer | null;
 class Pair {
   answers: Answers = () => ({});
   requests = 0;
+  /** The requests that n2's server allows in a second. */
+  limit = Infinity;
+  readonly #times: Record<string, number[]> = {};
   /** Only n1's configuration names the first site. */
   isUndeployed = false;
   readonly #watches;
@@ -37,12 +40,19 @@ class Pair {
         site: count ? `${at}` : "",
         key: `${at}`,
         rest: count ? 45_000 : 5000,
-        request: () => (this.requests++, Promise.resolve({ answer: this.answers(node, at) })),
+        request: () => (this.requests++, Promise.resolve(this.#respond(node, at))),
       }));
       return { node, watch, targets, lists: undefined as SiteList[] | undefined };
     });
     rig.readiness.enable();
     rig.settled();
+  }
+
+  #respond(node: NodeName, site: number) {
+    const recent = (this.#times[node] ??= []).filter((time) => time > this.rig.now - 1000);
+    if (node === n2 && recent.length >= this.limit) return { answer: BROKEN, isLimited: true };
+    this.#times[node] = [...recent, this.rig.now];
+    return { answer: this.answers(node, site) };
   }
 
   /** Returns each different status. */
@@ -231,4 +241,15 @@ Deno.test("a site that only one node's files name is compared, and hides no othe
     const pair = Object.assign(new Pair(3), { answers, isUndeployed: true });
     assertMatch((await pair.run(25)).at(-1)!, status);
   }
+});
+
+Deno.test("a rate limit delays a repeated command by seconds, and refuses none", async () => {
+  const pair = Object.assign(new Pair(40), { limit: 10 });
+  await pair.run(20);
+  for (let attempt = 0; attempt < 8; attempt++) {
+    await pair.sweep();
+    assertOk(await pair.run(1));
+  }
+  await pair.sweep();
+  assertMatch(await hb(pair.rig, n1, "standby --timeout 1s"), /^\[0\]/);
 });

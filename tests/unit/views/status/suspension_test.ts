@@ -48,3 +48,9 @@ Deno.test("maintenance sends one alert for all services, and only after ten minu
   );
   assertEquals(alerts, [[10, "failover_suspended"]]);
 });
+
+Deno.test("the warning names every command, and lasts while a disabled service still runs", async () => {
+  const both = await clusterAfter("maintenance on", "unmanage web");
+  assertMatch(both.nagios(), /run: hb maintenance off && hb manage web/);
+  assertMatch((await clusterAfter("unmanage web", "stop web")).nagios(), /Failover suspended/);
+});
