@@ -171,6 +171,8 @@ export const fenceAttemptSchema = (strictness: WireOrSavedFieldSchemas) =>
      */
     wall: WALL_CLOCK_TIMESTAMP_SCHEMA,
     took: strictness.number,
+    /** The node was off before the call, so it must not be powered on. */
+    wasOff: v.optional(v.boolean()),
   });
 export interface FenceAttempt extends Infer<ReturnType<typeof fenceAttemptSchema>> {}
 

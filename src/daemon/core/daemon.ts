@@ -339,6 +339,7 @@ export class Daemon {
       buildFenceAgentPathsAndNames(config.name, self),
       (operation, outcome, took) =>
         this.#driver.turn({ kind: "fenceFinished", operation, outcome, wall: wallNow(), took }),
+      (problem) => this.#logger.error(problem),
     );
     this.#lease = new LeaseFile(paths.runtime, bootId());
     this.#restartHint = new EarlyHeartbeatDataWriter(store, paths.runtime, options.version);

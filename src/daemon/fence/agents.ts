@@ -22,7 +22,7 @@ import {
 const MAX_BYTES = 1024 * 1024;
 
 /** The part of an agent's meta-data that hb uses. */
-interface FenceTraits {
+export interface FenceTraits {
   /**
    * The names of the agent parameter that selects the node to fence, `plug` or `port`. Empty if the
    * device controls only one node.
@@ -31,6 +31,8 @@ interface FenceTraits {
   /** The agent's actions. Null if they are unknown, in which case every action is attempted. */
   readonly actions: readonly string[] | null;
   readonly canDisableTimeouts: boolean;
+  /** How the agent reboots by default: `onoff` or `cycle`. */
+  readonly method?: string | null;
 }
 
 /**
@@ -102,6 +104,7 @@ function traitsIn({ parameters, actions }: AgentMetadata): FenceTraits {
     plug,
     actions: actions.length === 0 ? null : actions.map(({ name }) => name),
     canDisableTimeouts: names.includes("disable_timeout"),
+    method: parameters.find(({ name }) => name === "method")?.default,
   };
 }
 
@@ -115,7 +118,9 @@ export function buildFenceAgentCall(
   const { device, target } = operation;
   const action = actionOf(name, operation.action, traits);
   if (!action.ok) return action;
-  const plugs = traits.plug.map((option) => [option, fencePlugOf(operation)]);
+  // fence_xvm rejects a second name for its target.
+  const isNamed = UNKNOWN_TRAITS.plug.some((option) => Object.hasOwn(device.params, option));
+  const plugs = isNamed ? [] : traits.plug.map((option) => [option, fencePlugOf(operation)]);
   const ofTarget = target === null ? {} : { nodename: target, ...Object.fromEntries(plugs) };
   const options = Object.entries<string>({
     ...ofTarget,

@@ -3,7 +3,8 @@
  *
  * The caller (`FenceExecutor`) runs one operation per device at a time, with one exception: a
  * fencing action cancels a running monitor. A hung monitor must not delay a failover, and many
- * devices allow only one login.
+ * devices allow only one login. The power-on that completes a reboot follows the reboot's result, and
+ * yields to a fencing action too.
  */
 import type { FenceAgentOperation, FenceAgentResult } from "../../engine/fencing/mod.ts";
 import { ok, refuse, type Result } from "../../base/mod.ts";
@@ -17,6 +18,7 @@ import {
 } from "../../model/mod.ts";
 import { runProgram } from "../../host/process/program.ts";
 import { bootNow } from "../../host/system/clock.ts";
+import { awaitWithTimeout } from "../../host/system/time_limit.ts";
 import { buildFenceAgentCall, FenceMetadataCache } from "./agents.ts";
 import {
   failedFenceOutcome,
@@ -28,15 +30,17 @@ import {
   interpretFenceAgentOutcome,
 } from "./call.ts";
 import { buildStonithPluginCall } from "./plugin_call.ts";
+import { powerOff, switchesPower } from "./power_cycle.ts";
 
-interface Monitor {
+interface Cancellable {
   readonly controller: AbortController;
   readonly ended: Promise<FenceAgentResult>;
 }
 
 export class FenceOperationRunner {
   readonly #agents: FenceMetadataCache;
-  readonly #monitors = new Map<FenceDeviceName, Monitor>();
+  readonly #monitors = new Map<FenceDeviceName, Cancellable>();
+  readonly #powerOns = new Map<FenceDeviceName, Cancellable>();
 
   /**
    * @param finished receives the result of each operation, exactly once. It is always called
@@ -45,6 +49,7 @@ export class FenceOperationRunner {
   constructor(
     private readonly host: FenceAgentPathsAndNames,
     private readonly finished: (id: number, outcome: FenceAgentResult, took: Millis) => void,
+    private readonly onProblem: (problem: string) => void = () => {},
   ) {
     this.#agents = new FenceMetadataCache(host);
   }
@@ -70,12 +75,47 @@ export class FenceOperationRunner {
   }
 
   async #fence(operation: FenceAgentOperation): Promise<FenceAgentResult> {
-    const monitor = this.#monitors.get(operation.device.name);
-    monitor?.controller.abort();
-    await monitor?.ended;
-    return await runFenceOperation(operation, this.host, this.#agents);
+    const { device, action, timeout } = operation;
+    const start = bootNow();
+    const powerOn = this.#powerOns.get(device.name);
+    if (powerOn) await awaitWithTimeout(POWER_ON_GRACE, powerOn.ended);
+    for (const other of [this.#monitors.get(device.name), powerOn]) {
+      other?.controller.abort();
+      await other?.ended;
+    }
+    const traits = device.agent.kind === "fence"
+      ? await this.#agents.traitsOf(device.agent.name, timeout * METADATA_SHARE)
+      : null;
+    const call = (action: FenceAgentOperation["action"]): Promise<FenceAgentResult> => {
+      const left = Math.max(0, Math.round(timeout - millisBetween(start, bootNow())));
+      return runFenceOperation({ ...operation, action, timeout: left }, this.host, this.#agents);
+    };
+    if (traits === null || !switchesPower(operation, this.host.node, traits)) {
+      return await runFenceOperation(operation, this.host, this.#agents);
+    }
+    const result = await powerOff(call, action === "reboot");
+    if (result.kind === "done" && action === "reboot") void this.#powerOn(operation);
+    return result;
+  }
+
+  async #powerOn(operation: FenceAgentOperation): Promise<void> {
+    const { device: { name }, target } = operation;
+    const controller = new AbortController();
+    const on = { ...operation, action: "on" } as const;
+    const ended = runFenceOperation(on, this.host, this.#agents, controller.signal);
+    this.#powerOns.set(name, { controller, ended });
+    const outcome = await ended;
+    if (this.#powerOns.get(name)?.controller === controller) this.#powerOns.delete(name);
+    if (outcome.kind !== "failed") return;
+    this.onProblem(
+      `Power-on failed: ${name} has fenced ${target}, but cannot power it on again: ` +
+        `${outcome.why}. Check the host, then run: hb fence ${target} --action on`,
+    );
   }
 }
+
+/** A device that fences two nodes in turn needs this long to send the first its power-on. */
+const POWER_ON_GRACE: Millis = 5000;
 
 /** The fraction of an operation's timeout that the meta-data query may use. */
 const METADATA_SHARE = 0.25;

@@ -90,12 +90,13 @@ export class FenceAttemptHistory {
     state: "done" | "failed",
     why: string,
     took: Millis,
+    wasOff?: true,
   ): FenceAttempt | null {
     const before = this.#all.find((attempt) =>
       attempt.state === "underWay" && isSameDispatchedActionId(attempt.id, id)
     );
     if (before === undefined) return null;
-    const ended = clipped({ ...before, state, why, took });
+    const ended = clipped({ ...before, state, why, took, ...wasOff && { wasOff } });
     this.#all = this.#all.filter((each) => !isSameFailure(each, ended))
       .map((each) => each === before ? ended : each);
     return ended;

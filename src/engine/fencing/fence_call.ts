@@ -40,6 +40,7 @@ export interface DispatchedFenceCallResult {
   readonly call: DispatchedFenceCall;
   /** Null if the call succeeded. */
   readonly problem: string | null;
+  readonly wasOff?: boolean;
 }
 
 export class DispatchedFenceCallTracker {
@@ -95,7 +96,7 @@ export class DispatchedFenceCallTracker {
     this.#failing.set(node, new Set(failing.map(({ device }) => device)));
     const foreign = new Set<FenceDeviceName>();
     const over: DispatchedFenceCallResult[] = [];
-    for (const { id, state, device, why } of attempts) {
+    for (const { id, state, device, why, wasOff } of attempts) {
       if (compareEpochs(id.epoch, this.epoch) !== 0) {
         if (state === "underWay") foreign.add(device);
         continue;
@@ -103,7 +104,9 @@ export class DispatchedFenceCallTracker {
       const call = this.#underWay.get(id.serial);
       if (call === undefined) continue;
       call.acknowledged = true;
-      if (state !== "underWay") over.push(this.#end(call, state === "done" ? null : why));
+      if (state !== "underWay") {
+        over.push({ ...this.#end(call, state === "done" ? null : why), wasOff });
+      }
     }
     this.#foreign.set(node, foreign);
     return over;

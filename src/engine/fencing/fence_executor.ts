@@ -278,8 +278,8 @@ export class FenceExecutor {
     this.#effects.emit({ kind: "fenceBegun", node: target, action, device, because });
   }
 
-  #end(id: DispatchedActionId, { good, why }: FenceCallVerdict, took: Millis): void {
-    const attempt = this.#attempts.end(id, good ? "done" : "failed", why, took);
+  #end(id: DispatchedActionId, { good, why, wasOff }: FenceCallVerdict, took: Millis): void {
+    const attempt = this.#attempts.end(id, good ? "done" : "failed", why, took, wasOff);
     if (attempt === null) return;
     this.#report = null;
     const { target: node, action, device } = attempt;

@@ -25,7 +25,7 @@ export type FenceExecutorEffect =
 export type FenceAgentResult =
   /** The agent succeeded. For `status`, this means that the target is on. */
   | { readonly kind: "done" }
-  /** The target is off. Only `status` may return this. */
+  /** The target is off. For `off` and `reboot`, it was so already, and stays so. */
   | { readonly kind: "isOff" }
   | { readonly kind: "failed"; readonly why: string };
 
@@ -33,6 +33,7 @@ export interface FenceCallVerdict {
   readonly good: boolean;
   /** The reason for a failure. */
   readonly why: string;
+  readonly wasOff?: true;
 }
 
 /**
@@ -47,6 +48,7 @@ export function verdictOfFenceAgentResult(
     case "done":
       return action === "status" ? bad("the node is still powered on") : GOOD;
     case "isOff":
+      if (action === "off" || action === "reboot") return WAS_OFF;
       return action === "status"
         ? GOOD
         : bad(`the agent returned a power status instead of a result for ${action}`);
@@ -56,4 +58,9 @@ export function verdictOfFenceAgentResult(
 }
 
 const GOOD: FenceCallVerdict = { good: true, why: "" };
+const WAS_OFF: FenceCallVerdict = {
+  good: true,
+  why: "it was already off, so hb leaves it off",
+  wasOff: true,
+};
 const bad = (why: string): FenceCallVerdict => ({ good: false, why });

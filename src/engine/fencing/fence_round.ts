@@ -83,6 +83,15 @@ export function advanceFenceRoundOnSuccess(round: FenceRound, by: NodeName | nul
   };
 }
 
+/** Leaves the current device off, because it may hold a suspended machine. */
+export function withoutPowerOn(round: FenceRound): FenceRound {
+  const current = nextFenceStep(round)?.device;
+  const levels = round.levels.map(({ proving, after }) => (
+    { proving, after: after.filter(({ device }) => device !== current) }
+  ));
+  return { ...round, levels };
+}
+
 const join = (nodes: readonly NodeName[], more: NodeName | null): readonly NodeName[] =>
   more === null || nodes.includes(more) ? nodes : [...nodes, more];
 

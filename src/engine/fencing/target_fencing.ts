@@ -33,6 +33,7 @@ import {
   type FenceRound,
   nextFenceStep,
   withFenceTargetGeneration,
+  withoutPowerOn,
 } from "./fence_round.ts";
 import type { ConfirmedFenceResult, FencerInput, NodeToFence } from "./fencer_view.ts";
 
@@ -146,8 +147,9 @@ export class NodeFencingProcedure {
   }
 
   /** Continues the current fencing attempt with the result of a fence device call. */
-  take({ call, problem }: DispatchedFenceCallResult): void {
+  take({ call, problem, wasOff }: DispatchedFenceCallResult): void {
     if (this.#round === null) return;
+    if (wasOff) this.#round = withoutPowerOn(this.#round);
     this.#setRound(
       problem === null
         ? advanceFenceRoundOnSuccess(this.#round, call.by)

@@ -191,8 +191,12 @@ export class ExternalDevices {
     });
   }
 
-  #act({ action, target }: FenceAgentOperation, by: string): FenceAgentResult {
+  #act({ action, device, target }: FenceAgentOperation, by: string): FenceAgentResult {
     if (target === null) return { kind: "done" };
+    if (this.devices.behaviours.get(device.name) === "cannotPowerOn") {
+      if (action === "on") return { kind: "failed", why: "the server does not power on" };
+      if (action === "reboot") action = "off";
+    }
     switch (action) {
       case "off":
         this.cluster.cutPower(target, by);

@@ -10,9 +10,12 @@ import type { FenceDeviceName, Millis, NodeName } from "../../../src/model/mod.t
  * - `dead`: it neither acts nor responds.
  * - `late`: it acts around the timeout, and the call times out.
  * - `mute`: it acts promptly, but its response is lost.
+ * - `cannotPowerOn`: it works, but the server stays off.
  */
 export const FENCE_BEHAVIOURS = ["works", "fails", "dead", "late", "mute"] as const;
-export type FenceBehaviour = typeof FENCE_BEHAVIOURS[number];
+/** A generated run expects its nodes to return, so only a scenario has a dead server. */
+export const SCRIPTED_BEHAVIOURS = [...FENCE_BEHAVIOURS, "cannotPowerOn"] as const;
+export type FenceBehaviour = typeof SCRIPTED_BEHAVIOURS[number];
 
 /** The timing and result of one fence call. `actsAfter` is null if the device never acts. */
 export interface FenceCall {
@@ -54,6 +57,7 @@ export class SimulatedFenceDevices {
     const timedOut = { endsAfter: timeout, answer: failed(`no answer after ${timeout} ms`) };
     switch (behaviour) {
       case "works":
+      case "cannotPowerOn":
         return { actsAfter: soon / 2, endsAfter: soon, answer: null };
       case "fails":
         return { actsAfter: null, endsAfter: soon, answer: failed("the device refuses") };

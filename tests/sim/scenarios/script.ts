@@ -39,7 +39,7 @@ import { describeEvent, narrateIncidents } from "../../../src/views/status/mod.t
 import { assertExplainMatchesPlan } from "./explained.ts";
 import { clusterConfig, type ClusterShape } from "../../support/cluster_config.ts";
 import { IDEAL_HARDWARE, SimulatedCluster, TEST_LINK } from "../cluster/cluster.ts";
-import { FENCE_BEHAVIOURS } from "../cluster/fence_devices.ts";
+import { SCRIPTED_BEHAVIOURS } from "../cluster/fence_devices.ts";
 import { exitOutcome } from "../cluster/host.ts";
 
 const DURATIONS = {
@@ -224,7 +224,7 @@ class Script {
 
   #device(device: string, what: string, node: string): void {
     const { behaviours, unreachable } = this.#cluster.external.devices;
-    const behaviour = FENCE_BEHAVIOURS.find((each) => each === what);
+    const behaviour = SCRIPTED_BEHAVIOURS.find((each) => each === what);
     if (behaviour !== undefined) behaviours.set(asFenceDeviceName(device), behaviour);
     if (behaviour === "works") unreachable.clear();
     if (what === "cut") unreachable.add(`${device}<${node}`);

@@ -245,3 +245,88 @@ Deno.test("fence_scsi receives a reservation key that stays the same across hb v
     await runFenceOperation(fenceOperationFor(device, "off"), { ...host, cluster: "shop" });
     assert((await calls(dir)).includes("key=1c7dad3a58f299d9"));
   }));
+
+/** Fences n2 with a controller whose power is `state`. Returns the result, the calls and the problems. */
+async function fenceByPower(
+  dir: string,
+  host: FenceAgentPathsAndNames,
+  { state = "on", on = "echo on >state", xml = metadata([], ALL), action = "reboot", changes = {} },
+) {
+  const device = { ...await agent(dir, xml), verify: true, ...changes };
+  await Deno.writeTextFile(`${dir}/state`, state);
+  await Deno.writeTextFile(`${dir}/calls`, "");
+  await Deno.writeTextFile(
+    `${dir}/bin/fence_test`,
+    `#!/bin/sh
+cd ${dir}; action=$(sed -n s/^action=//p)
+[ $action = metadata ] && exec cat metadata
+echo $action >>calls
+case $action in
+  status) grep -q on state || exit 2 ;;
+  off) grep -q stuck state || echo off >state ;;
+  on) ${on} ;;
+esac`,
+  );
+  const problems: string[] = [];
+  const { promise, resolve } = Promise.withResolvers<FenceAgentResult>();
+  const runner = new FenceOperationRunner(
+    host,
+    (_, outcome) => resolve(outcome),
+    (one) => problems.push(one),
+  );
+  runner.run({ ...fenceOperationFor(device, action as "reboot"), timeout: 3000 });
+  return { result: await promise, problems };
+}
+
+Deno.test("off is the proof of a reboot, and a power-on that hangs is only reported", () =>
+  inDirectory(async (dir, host) => {
+    const { result, problems } = await fenceByPower(dir, host, { on: "exec sleep 60" });
+    assertEquals([result, problems], [DONE, []]);
+    await eventually(() => problems.length > 0);
+    assertEquals(await calls(dir), ["status", "off", "status", "on"]);
+    assert(/^Power-on failed: .*n2/.test(problems[0]!), problems[0]);
+    const stuck = await fenceByPower(dir, host, { state: "on stuck" });
+    assertEquals([stuck.result.kind, await calls(dir)], ["failed", ["status", "off", "status"]]);
+  }));
+
+Deno.test("a machine that is off already stays off, because it may be suspended", () =>
+  inDirectory(async (dir, host) => {
+    for (const action of ["reboot", "off"]) {
+      const { result } = await fenceByPower(dir, host, { state: "off", action });
+      assertEquals([result, await calls(dir)], [{ kind: "isOff" }, ["status"]]);
+    }
+  }));
+
+Deno.test("a reboot stays one call if the agent or the node cannot split it", () =>
+  inDirectory(async (dir, host) => {
+    const cycles = metadata([], ALL).replace(
+      "<parameters>",
+      '$&<parameter name="method"><content type="select" default="cycle"/></parameter>',
+    );
+    const cases = [
+      ...["off", "status", "on"].map((lacking) => ({
+        xml: metadata([], ALL.filter((one) => one !== lacking)),
+      })),
+      { xml: cycles },
+      { changes: { params: { method: "cycle" } } },
+      { changes: { verify: false } },
+    ];
+    for (const one of cases) {
+      assertEquals(
+        [(await fenceByPower(dir, host, one)).result, await calls(dir)],
+        [DONE, ["reboot"]],
+      );
+    }
+    await fenceByPower(dir, { ...host, node: "n2" as typeof host.node }, {});
+    assertEquals(await calls(dir), ["reboot"]);
+  }));
+
+Deno.test("a plug in the parameters replaces hb's", () =>
+  inDirectory(async (dir, host) => {
+    const device = {
+      ...await agent(dir, metadata(["plug", "port"], ALL)),
+      params: { port: "vm2" },
+    };
+    await runFenceOperation(fenceOperationFor(device, "off"), host);
+    assertEquals((await calls(dir)).filter((one) => /^(plug|port)=/.test(one)), ["port=vm2"]);
+  }));

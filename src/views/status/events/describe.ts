@@ -361,7 +361,7 @@ const SENTENCES: Sentences = {
   fenceEnded: ({ device, node, action, good, took, why }) => {
     const call = `${device} for ${node} (${action})`;
     return good
-      ? info(`Fence action succeeded: ${call} after ${formatElapsedTime(took)}`)
+      ? info(`Fence action succeeded: ${call} after ${formatElapsedTime(took)}${why && `: ${why}`}`)
       : error(`Fence action failed: ${call} after ${formatElapsedTime(took)}: ${why}`);
   },
   sbd: ({ device, problem }) =>

@@ -418,3 +418,18 @@ Deno.test("if an administrator requests a power-off while a fencing reboot is be
     "n1: ipmi off n2",
   ]);
 });
+
+Deno.test("a device that finds its node off does not power it on, and a failed power-on fails nothing", () => {
+  const cluster = new FencingSimulation(
+    [pdu1, pdu2],
+    ({ device, action }) =>
+      action === "on" ? fails("no power") : device === pdu1 ? isOff() : done(),
+  );
+  cluster.needs = [need(n2)];
+  cluster.run(8000);
+  assertEquals(cluster.results.map(({ kind }) => kind), ["fenced"]);
+  assertEquals(
+    [...new Set(cluster.calls)],
+    ["n1: pdu1 off n2", "n1: pdu2 off n2", "n1: pdu2 on n2"],
+  );
+});
