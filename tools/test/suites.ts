@@ -218,6 +218,13 @@ export const SUITES: readonly Suite[] = [
     ...HOSTS,
   },
   {
+    name: "mysql",
+    tier: "release",
+    files: ["system/mysql"],
+    ...HOSTS,
+    needs: [...HOSTS.needs, "micromamba"],
+  },
+  {
     name: "long-hosts",
     tier: "release",
     files: [

@@ -16,40 +16,41 @@ export const DIALECTS = [
 
 const SESSIONS = "from information_schema.processlist where";
 
-/** The statements that commit nothing, after any comments. */
-const READS = "^([[:space:](]|/[*][^*]*[*]/)*" +
-  "(select|show|with(?!(.|[[:space:]])*(update|delete)[[:space:]])|explain|check|lock|flush|backup)";
-
-const WRITERS = `select min(id) as Oldest_writer ${SESSIONS} user <> 'system user' and ` +
-  "command in ('Query', 'Execute', 'Bulk_execute', 'Killed') and " +
-  `left(info, 1000) not regexp '${READS}'`;
-
-/** Lists the id and the client's port of each TCP session that is reading. */
-export const READERS = `select id, substring_index(host, ':', -1) ${SESSIONS} host like '%:%' ` +
-  `and command in ('Query', 'Execute') and left(info, 1000) regexp '${READS}'`;
+/** Lists the id and the client's port of each TCP session that is running a statement. */
+export const BUSY_SESSIONS = `select id, substring_index(host, ':', -1) ${SESSIONS} ` +
+  "host like '%:%' and user <> 'system user' and id <> connection_id() and " +
+  "command in ('Query', 'Execute', 'Bulk_execute', 'Killed')";
 
 /**
- * Returns the statements that end the readers whose connection is gone.
- * @param readers the rows of `READERS`.
+ * Returns the ids of the *orphans*: the sessions whose connection is gone, so that no client can
+ * receive their acknowledgement.
+ * @param sessions the rows of `BUSY_SESSIONS`.
  * @param connections lines that end with a peer's port, as those of `ss -Htn` do.
  */
-export function killsOf(readers: string, connections: string): string {
+export function orphansIn(sessions: string, connections: string): readonly number[] {
   const ports = new Set([...connections.matchAll(/:(\d+) *$/gm)].map(([, port]) => port));
-  return [...readers.matchAll(/^(\d+)\t(\d+)$/gm)]
-    .flatMap(([, id, port]) => ports.has(port) ? [] : `kill ${id};`).join("\n");
+  return [...sessions.matchAll(/^(\d+)\t(\d+)$/gm)]
+    .flatMap(([, id, port]) => ports.has(port) ? [] : Number(id));
 }
+
+const countOf = (orphans: readonly number[]): string =>
+  `select count(*) as Orphans ${SESSIONS} id in (${orphans.join()}) and command <> 'Sleep'`;
 
 const WORKERS = `select count(*) as Idle_workers ${SESSIONS} user = 'system user' and ` +
   "state in ('Waiting for work from SQL thread', 'Waiting for an event from Coordinator')";
 
 /**
- * The writers precede the position, which then includes every statement that has ended. The workers
+ * The orphans precede the position, which then includes every statement that has ended. The workers
  * follow the thread that feeds them. Both need a temporary table, so they are read only on demand.
  */
-export const queryFor = (dialect: number, needsWriters: boolean, last: Status | null): string =>
+export const queryFor = (
+  dialect: number,
+  orphans: readonly number[],
+  last: Status | null,
+): string =>
   [
     "select connection_id() as Session",
-    ...needsWriters ? [WRITERS] : [],
+    ...orphans.length > 0 ? [countOf(orphans)] : [],
     ...DIALECTS[dialect]!.map((name) => `show ${name} status`),
     ...last?.needsWorkers ? [WORKERS] : [],
     VARIABLES,
@@ -65,8 +66,8 @@ export const sessionIn = (output: string): number | undefined =>
 export interface Status extends MariadbServer {
   readonly uptime: number;
   readonly channels: readonly Channel[];
-  /** The lowest id of a client's session whose running statement may commit. */
-  readonly oldestWriter?: number;
+  /** An orphan's statement has not ended, and may still commit. */
+  readonly hasOrphans: boolean;
   readonly needsWorkers: boolean;
 }
 
@@ -112,7 +113,7 @@ export function readStatus(output: string, last: Status | null): Status | null {
       (channels.length === 0 && /^[\da-f]/i.test(values.get("group_replication_group_name") ?? "")),
     channels,
     uptime,
-    oldestWriter: column("Oldest_writer") || undefined,
+    hasOrphans: column("Orphans") > 0,
     needsWorkers: workers > 0 && channels.some((one) => !reaches(one.applied, one.received)),
   };
 }

@@ -2,18 +2,19 @@
  * Keeps the facts of a local MariaDB or MySQL server up to date.
  *
  * Invariant: once the engine knows that the address is gone, `final` is absent, or comes from a query
- * that began after the removal, and after the last statement of an earlier session that could commit.
+ * that began after the removal, and after the last statement of the sessions that it has cut.
  */
 import { runProgram } from "../../host/process/program.ts";
 import { bootNow } from "../../host/system/clock.ts";
 import { PeriodicTask } from "../../host/system/periodic_task.ts";
 import { awaitWithTimeout } from "../../host/system/time_limit.ts";
 import type { DatabaseReport, MariadbServer, Millis } from "../../model/mod.ts";
+import { isLocalAddress } from "../checks/probe/local_check.ts";
 import {
+  BUSY_SESSIONS,
   DIALECTS,
-  killsOf,
+  orphansIn,
   queryFor,
-  READERS,
   readStatus,
   sessionIn,
   type Status,
@@ -27,7 +28,10 @@ const WHILE_COMMITTING: Millis = 200;
 /** A node that shuts down needs the position before it exits, but a hung server must not delay it. */
 const FINAL_WITHIN: Millis = 1000;
 
-type Answer = Readonly<{ output: string; hasEnded: boolean }>;
+type Answer = Readonly<{ output: string; hasEnded: boolean; isGood: boolean }>;
+
+/** A list of all 65,535 ports must fit. */
+const MAX_OUTPUT = 2 ** 19;
 
 export class MariadbWatch {
   facts: DatabaseReport = { isPending: true };
@@ -41,8 +45,10 @@ export class MariadbWatch {
   #isClosed = false;
   /** Only the latest query counts. */
   #queries = 0;
-  /** The first session of hb since the removal. Session ids only rise. */
-  #firstSession = Infinity;
+  /** The addresses of the last removal, until their orphans are known. */
+  #removed: readonly string[] | null = [];
+  #orphans: readonly number[] = [];
+  #search: Promise<string | null> | null = null;
   /** A query that has timed out, as on a full disk. Its session stays, and so would each new one. */
   #stuck: number | undefined;
 
@@ -69,17 +75,14 @@ export class MariadbWatch {
     // A server that hangs would delay its failover by another timeout.
     const isPending = mariadb?.state !== "silent";
     this.#publish({ isPending, mariadb: mariadb && { ...mariadb, final: undefined } });
-    this.#firstSession = Infinity;
+    [this.#removed, this.#search] = [[...this.#removed ?? [], ...removed], null];
     this.#task.runAfter(FINAL_WITHIN);
     // The periodic sample reports such an error.
-    await awaitWithTimeout(FINAL_WITHIN, this.#awaitFinal(removed).catch(() => {}));
+    await awaitWithTimeout(FINAL_WITHIN, this.#awaitFinal().catch(() => {}));
   }
 
-  async #awaitFinal(removed: readonly string[]): Promise<void> {
+  async #awaitFinal(): Promise<void> {
     const end = bootNow() + FINAL_WITHIN;
-    // A sample that began before the removal must not supply the position meanwhile.
-    this.#queries++;
-    for (const address of removed) await this.#endReads(address);
     await this.#sample();
     while (this.facts.mariadb?.isCommitting && bootNow() + WHILE_COMMITTING < end) {
       await sleep(WHILE_COMMITTING / 2);
@@ -87,17 +90,34 @@ export class MariadbWatch {
     }
   }
 
-  /** A read that has lost its client may be part of a stored routine that writes afterwards. */
-  async #endReads(address: string): Promise<void> {
-    const readers = await this.#shell(`${this.client} -NBe "$0"`, READERS);
-    if (readers.output === "") return;
+  /**
+   * Finds the orphans, and ends those of a known removal. The server finishes a commit that has
+   * begun, and rolls any other statement back. Returns the output of a failure, or null.
+   */
+  async #endOrphans(removed: readonly string[]): Promise<string | null> {
+    const sessions = await this.#shell(`${this.client} -NBe "$0"`, BUSY_SESSIONS);
+    if (!sessions.isGood) return sessions.output;
     // Removing the address usually destroys its sockets, so only the others can be listed.
-    const others = await this.#shell(
-      `ss -Htn not src "$0" | sed 's/.*:/:/'`,
-      address.includes(":") ? `[${address}]` : address,
+    // A slow server may have its address back.
+    const filter = removed.filter((one) => !isLocalAddress(one)).map((one) =>
+      `not src ${one.includes(":") ? `[${one}]` : one}`
+    ).join(
+      " and ",
     );
-    const kills = killsOf(readers.output, others.output);
-    if (kills !== "") await this.#shell(`echo "$0" | ${this.client} --force`, kills);
+    const others = sessions.output === "" ? sessions : await this.#shell(
+      `all=$(ss -Htn "$0") && echo "$all" | sed 's/.*:/:/' | sort -u`,
+      filter,
+    );
+    if (!others.isGood) return `ERROR 1: cannot list the connections: ${others.output}`;
+    const orphans = orphansIn(sessions.output, others.output);
+    if (removed.length > 0 && orphans.length > 0) {
+      await this.#shell(
+        `echo "$0" | ${this.client} --force`,
+        orphans.map((id) => `kill ${id};`).join("\n"),
+      );
+    }
+    if (removed === this.#removed) [this.#removed, this.#orphans] = [null, orphans];
+    return null;
   }
 
   get #pause(): Millis {
@@ -106,16 +126,20 @@ export class MariadbWatch {
 
   async #sample(): Promise<void> {
     const query = ++this.#queries;
-    const output = await this.#query();
+    // A slow server's search outlasts a sample, so the samples share it.
+    const search = this.#removed && (this.#search ??= this.#endOrphans(this.#removed));
+    const failure = await search;
+    if (search === this.#search) this.#search = null;
+    if (query !== this.#queries) return;
+    const output = failure ?? await this.#query();
     if (query !== this.#queries) return;
     const status = readStatus(output, this.#last);
     if (status === null) return this.#publish(this.#unanswered(output));
     this.#last = status;
-    const { uptime: _, needsWorkers: __, oldestWriter = Infinity, ...server } = status;
-    this.#firstSession = Math.min(this.#firstSession, sessionIn(output) ?? Infinity);
+    const { uptime: _, needsWorkers: __, hasOrphans, ...server } = status;
+    if (!hasOrphans) this.#orphans = [];
     const final = this.facts.mariadb?.final;
-    const isCommitting = final === undefined && server.written !== undefined &&
-      oldestWriter < this.#firstSession;
+    const isCommitting = final === undefined && server.written !== undefined && hasOrphans;
     const isBroken = status.channels.some((one) => one.link === "stopped" || !one.isApplying);
     this.#publish({
       ...isBroken && { isBroken },
@@ -133,9 +157,8 @@ export class MariadbWatch {
       this.#stuck = undefined;
     }
     for (let tried = 1;; tried++) {
-      const needsWriters = this.facts.mariadb?.final === undefined;
       const { output, hasEnded } = await this.#run(
-        queryFor(this.#dialect, needsWriters, this.#last),
+        queryFor(this.#dialect, this.#orphans, this.#last),
       );
       if (!hasEnded) this.#stuck = sessionIn(output);
       if (!/^ERROR 1064 /m.test(output) || tried === DIALECTS.length) return output;
@@ -151,20 +174,21 @@ export class MariadbWatch {
     const args = ["-c", script, operand];
     const outcome = await runProgram(
       { programs: ["/bin/sh"], args, env: { ...ENV, PATH: `/usr/local/bin:${ENV.PATH}` } },
-      { timeout: this.timeout, keptBytes: 65_536 },
+      { timeout: this.timeout, keptBytes: MAX_OUTPUT },
     );
     return {
       output: "output" in outcome ? outcome.output : "",
       hasEnded: outcome.kind === "exited",
+      isGood: outcome.kind === "exited" && outcome.status === 0,
     };
   }
 
-  /** Errors below 2000 come from a live server, except 1053, which announces its shutdown. */
+  /** The client has the errors 2000 to 2999 and 5000 to 5999, and 1053 announces a shutdown. */
   #unanswered(output: string): DatabaseReport {
     const isStuck = this.#stuck !== undefined && sessionIn(output) === this.#stuck;
     const [problem] = isStuck
       ? ["the query for its status hangs, as it does if the binary log's disk is full"]
-      : /^ERROR (1(?!053)|.*: 1040 ).*|.*not found$/m.exec(output) ?? [];
+      : /^ERROR ((?!1053|[25]\d{3}\b)\d|.*: 1040 ).*|.*not found$/m.exec(output) ?? [];
     const mariadb: MariadbServer = {
       ...this.facts.mariadb,
       state: problem === undefined ? "silent" : "refusing",

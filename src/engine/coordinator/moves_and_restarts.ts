@@ -116,7 +116,12 @@ export const updateRequestedMoves = (
         .some(([id, { failcount, lastFailure }]) =>
           failcount > 0 && lastFailure?.action === "start" && isTied(id)
         );
-      const lasts = !hasFailed && (hasPendingActions || awaitsCheck);
+      // The target may become eligible only because the unit is back, and the move would repeat.
+      const returns = destinations.length === 0 && to !== null && unit?.clone === null &&
+        actions.some(({ kind, node, resource }) =>
+          kind === "start" && node !== to && unit.members.some(({ id }) => id === resource)
+        );
+      const lasts = !hasFailed && !returns && (hasPendingActions || awaitsCheck);
       return lasts ? all : clearPendingMove(all, name, self, 0);
     }
     if (to !== null) return all;

@@ -1,6 +1,10 @@
 import { assert, assertEquals } from "@std/assert";
 import { mariadbUnitsIn } from "../../../src/daemon/agent/unit_overrides.ts";
-import { killsOf, readStatus, type Status } from "../../../src/daemon/databases/mariadb_status.ts";
+import {
+  orphansIn,
+  readStatus,
+  type Status,
+} from "../../../src/daemon/databases/mariadb_status.ts";
 import { MariadbWatch } from "../../../src/daemon/databases/mariadb_watch.ts";
 import { holdsWithin } from "../../../src/daemon/databases/probe.ts";
 
@@ -91,8 +95,8 @@ async function withWatch(
     Deno.writeTextFileSync(`${dir}/then`, then);
   };
   reply(outputOf());
-  const client = `client() { cd ${dir}; echo "$*" >log; cat reply; . ./then; }; client`;
-  const watch = new MariadbWatch(client, () => {}, 500);
+  Deno.writeTextFileSync(`${dir}/client`, `cd ${dir}; echo "$*" >log; cat reply; . ./then`);
+  const watch = new MariadbWatch(`sh ${dir}/client`, () => {}, 500);
   try {
     await test(watch, reply, () => Deno.readTextFileSync(`${dir}/log`));
   } finally {
@@ -106,17 +110,42 @@ const soon = async (test: () => boolean): Promise<void> =>
   assert(await holdsWithin(10_000, () => Promise.resolve(test())));
 
 Deno.test(
-  "the last position waits only for writers from before the removal",
+  "the last position waits for the sessions that the removal has cut, and only ends those",
+  OPTIONS,
+  () =>
+    withWatch(async (watch, reply, log) => {
+      const server = Deno.listen({ hostname: "127.0.0.1", port: 0 });
+      using client = await Deno.connect(server.addr);
+      // The listing of the sessions is slower than the wait of the removal.
+      const sessions =
+        `case $* in *substring_index*) sleep 0.3; printf '7\\t1\\n8\\t${client.localAddr.port}\\n' ;;
+        --force) cat >>killed ;; *Orphans*) cat killed >>log ;; esac`;
+      reply(outputOf({ Orphans: 1 }), sessions);
+      await watch.noteRemoval(["192.0.2.1"]);
+      await soon(() => watch.facts.mariadb?.isCommitting === true);
+      await soon(() => /id in \(7\).*\nkill 7;\n$/.test(log()));
+      assertEquals(watch.facts.mariadb?.final, undefined);
+      reply(outputOf({ Orphans: 0 }));
+      await soon(() => watch.facts.mariadb?.final !== undefined);
+      assertEquals(watch.facts.mariadb?.isCommitting, undefined);
+      server.close();
+    }),
+);
+
+Deno.test(
+  "an error of the server is an answer, and one of the client is silence",
   OPTIONS,
   () =>
     withWatch(async (watch, reply) => {
-      reply(`Session: 20\n${outputOf({ Oldest_writer: 19 })}`);
-      await watch.noteRemoval();
-      await soon(() => watch.facts.mariadb?.isCommitting === true);
-      assertEquals(watch.facts.mariadb?.final, undefined);
-      reply(`Session: 30\n${outputOf({ Oldest_writer: 21 })}`);
-      await soon(() => watch.facts.mariadb?.final !== undefined);
-      assertEquals(watch.facts.mariadb?.isCommitting, undefined);
+      for (const [code, state] of [
+        [3699, "refusing"],
+        [2002, "silent"],
+        [4031, "refusing"],
+        [1053, "silent"],
+      ]) {
+        reply(`ERROR ${code} (HY000): text`, "false");
+        await soon(() => watch.facts.mariadb?.state === state);
+      }
     }),
 );
 
@@ -125,6 +154,7 @@ Deno.test(
   OPTIONS,
   () =>
     withWatch(async (watch, reply, log) => {
+      await soon(() => watch.facts.mariadb?.state === "writable");
       reply("Session: 20", "sleep 5");
       await soon(() => watch.facts.mariadb?.state === "refusing");
       reply("Session: 20");
@@ -148,11 +178,8 @@ Deno.test("only the loaded units of a server are ordered before hb", () => {
   assertEquals([...mariadbUnitsIn(list.join("\n"))], ["mariadb.service", "mariadb@a.service"]);
 });
 
-Deno.test("only a reader whose connection is gone is killed", () => {
+Deno.test("only a session whose connection is gone is an orphan", () => {
   const connections = "ESTAB 0 0 10.0.0.1:3306 10.0.0.2:40570  \n:51000\n";
-  assertEquals(
-    killsOf("25\t40570\n26\t3306\n27\t51000\n28\t4057\n", connections),
-    "kill 26;\nkill 28;",
-  );
-  assertEquals(killsOf("ERROR 2002 (HY000): Can't connect\n", ""), "");
+  assertEquals(orphansIn("25\t40570\n26\t3306\n27\t51000\n28\t4057\n", connections), [26, 28]);
+  assertEquals(orphansIn("ERROR 2002 (HY000): Can't connect\n", ""), []);
 });

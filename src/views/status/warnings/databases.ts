@@ -157,7 +157,9 @@ function describeMissingData(
 }
 
 function describeBreak({ resource: { id, agent }, facts }: DatabaseInstance): string {
-  if (facts.mariadb) return "has stopped a replication thread; run there: SHOW SLAVE STATUS";
+  if (facts.mariadb) {
+    return "has stopped a replication thread; run there: SHOW REPLICA STATUS (before MariaDB 10.5: SHOW SLAVE STATUS)";
+  }
   if (facts.isPaused) return "has paused its replay, so a promotion may fail; see the server's log";
   const remedy = isPgsql(agent)
     ? `. If its timeline has diverged, or the primary has removed the WAL that it needs, run ` +

@@ -328,3 +328,22 @@ Deno.test("a restarted replica needs its source's server back, not a repair", ()
   pair.crashSource();
   assertMatch(outdatedReplicaNotes(pair.status(n2)).join(), /hb does not start main/);
 });
+
+Deno.test("a move whose address has returned to a slow server is over", () => {
+  const pair = new Servers();
+  let slowUntil = 0;
+  pair.agent = (node, { action, resource }) => {
+    if (node === n1 && action === "stop" && resource.id === "vip") slowUntil = pair.now + 8000;
+    return null;
+  };
+  pair.isPending = true;
+  pair.pass(200);
+  pair.sendRequest(n1, MOVE);
+  slowUntil = pair.now + 8000;
+  for (let step = 0; step < 200; step++) {
+    pair.isPending = pair.now < slowUntil;
+    pair.pass(200);
+  }
+  assertEquals(pair.actions.filter((one) => one === "stop vip n1").length, 1);
+  assertEquals(pair.holders, [n1]);
+});
