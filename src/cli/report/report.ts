@@ -1,4 +1,5 @@
 /** `hb report`: collects the diagnostic data of all nodes into one archive. */
+import { Buffer } from "node:buffer";
 import {
   parseConfig,
   redactForDiagnosticReport,
@@ -241,8 +242,11 @@ async function write(
   const name = `hb-report-${io.hostname()}-${stamp}`;
   const path = given.values.get("output") ?? `${name}.tar.gz`;
   if (missing.length > 0) files.set("missing.txt", missing.join("\n"));
+  // The archive cuts longer names.
+  const longest = Math.max(...[...files.keys()].map((file) => Buffer.byteLength(file)));
+  const folder = [name, `hb-report-${stamp}`].find((one) => one.length + longest < 100) ?? "hb";
   const clean = new Map(
-    [...files].map(([file, text]) => [`${name}/${file}`, redactSecretsInFreeText(text, secrets)]),
+    [...files].map(([file, text]) => [`${folder}/${file}`, redactSecretsInFreeText(text, secrets)]),
   );
   const problem = await io.writeBytes(path, createTarGz(clean, now));
   if (problem !== null) {

@@ -27,6 +27,7 @@ import { readTextSync } from "../../host/file/text_file.ts";
 import { runHostUtility } from "../../host/process/run_tool.ts";
 import { RESOURCES_TARGET } from "../../engine/executor/mod.ts";
 import { DRAIN_UNIT, DRAIN_UNIT_TEXT } from "./drain_unit.ts";
+import { showUnitsWith } from "./show_units.ts";
 import { unitsAfterHb } from "./unit_order.ts";
 
 const UNITS = "/run/systemd/system";
@@ -43,6 +44,8 @@ export class SystemdDropInWriter {
   #late: ReadonlySet<string> = new Set();
   /** The MariaDB units that must stop after hb. */
   #servers: ReadonlySet<string> = new Set();
+  /** The units behind the resources that name an alias. */
+  #realNames: ReadonlySet<string> = new Set();
   /** Counts the calls, so that a later one or `close` cancels one that waits for systemd. */
   #calls = 0;
 
@@ -56,7 +59,7 @@ export class SystemdDropInWriter {
     // The directory exists only if the host runs systemd (sd_booted(3)).
     if (statOrNull(UNITS) === null) return;
     const { resources } = config;
-    const units = new Set(
+    const named = new Set(
       resources.flatMap(({ agent }) =>
         agent.class === "systemd" ? [fullSystemdUnitName(agent.type)] : []
       ),
@@ -64,13 +67,16 @@ export class SystemdDropInWriter {
     const call = ++this.#calls;
     // The search can take a second, and a resource may start meanwhile.
     const drains = resources.some(mayDrain);
-    await this.#apply(units, drains);
+    await this.#apply(named.union(this.#realNames), drains);
     if (drains) await this.#systemctl("start", "--no-block", DRAIN_UNIT);
     const servers = mariadbGroupsOf(config).length > 0
       ? await this.#mariadbUnits()
       : new Set<string>();
+    const realNames = await realNamesOf([...named]);
+    const units = named.union(realNames);
     const late = await this.#unitsAfterHb([...units.union(servers)]);
     if (call !== this.#calls) return;
+    this.#realNames = realNames;
     this.#servers = servers.difference(late);
     this.#late = late;
     await this.#apply(units, drains);
@@ -141,6 +147,15 @@ export class SystemdDropInWriter {
       return false;
     }
   }
+}
+
+/** systemd 239 forgets the drop-in of an alias at a reload. */
+async function realNamesOf(units: readonly string[]): Promise<ReadonlySet<string>> {
+  const shown = await showUnitsWith((argv, kept) => runHostUtility(argv, undefined, kept))(units, [
+    "Id",
+  ]);
+  const ids = shown.ok ? [...shown.value.values()].flatMap((one) => one.get("Id") ?? []) : [];
+  return new Set(ids).difference(new Set(units));
 }
 
 export const mariadbUnitsIn = (list: string): ReadonlySet<string> =>

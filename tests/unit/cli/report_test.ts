@@ -208,3 +208,13 @@ Deno.test("hb report succeeds and lists what is missing if there is no daemon, c
   assertMatch(files.get("missing.txt") ?? "", /n1: Cannot talk to the daemon/);
   assertMatch(files.get("config/check.txt") ?? "", /there is no such file/);
 });
+
+Deno.test("hb report keeps its files' names on a host with a long name", async () => {
+  const [usual, long] = [
+    await report(),
+    await report({ changes: { hostname: () => "h".repeat(63) } }),
+  ];
+  const endings = ({ files }: typeof usual) =>
+    new Set([...files.keys()].map((one) => one.replace(/.*\//, "")));
+  assertEquals(endings(usual).difference(endings(long)), new Set());
+});
