@@ -78,6 +78,7 @@ import { type LocalResource, localResourceOf } from "./local_resource.ts";
 import { nextStopActionsWithoutDc } from "./local_stop.ts";
 import { findFormerNames, sharesAgentWithRemovedResource, unrelatedResources } from "./orphans.ts";
 import type { LocalStopOrDemoteStep } from "./stop_order.ts";
+import { reprobeDueAt } from "./failure/failed_stop.ts";
 import { OperationQueue } from "./operation_queue.ts";
 
 export class Executor {
@@ -519,6 +520,7 @@ export class Executor {
       this.#byOperation.delete(operation);
       record.running = null;
       if (record.config !== null) this.#failures.noteRepeatedProbe(record, end, now);
+      if (record.next !== null) this.#runNextOrFinish(record, "probe");
       return this.#dropRemoved([record]);
     }
     if (outcome.kind === "timedOut" && restart && now < (record.restart?.until ?? now)) {
@@ -665,17 +667,23 @@ export class Executor {
       return this.#changes.note(record);
     }
     const due = findDueMonitor(record, now);
-    const repeatsProbe = record.retry?.cause === "probe" && record.retry.stage === "due" &&
-      record.running === null;
+    const repeatsProbe = this.#reprobeDueAt(record) <= now ||
+      (record.retry?.cause === "probe" && record.retry.stage === "due" && record.running === null);
     if ((due === null && !repeatsProbe) || this.#paused.isPaused(record)) return;
     if (due !== null) this.#run(record, this.#operations.monitor(record, due));
     else this.#run(record, this.#operations.probe(record), true);
   }
 
+  #reprobeDueAt(record: ExecutorResourceState): Instant {
+    return this.#rules.retryFailed ? reprobeDueAt(record) : NEVER;
+  }
+
   deadline(): Instant {
     let earliest = NEVER;
     for (const record of this.#records.values()) {
-      const due = this.#rules.areAgentsKnown ? monitorsDueAt(record) : NEVER;
+      const due = this.#rules.areAgentsKnown
+        ? Math.min(monitorsDueAt(record), this.#reprobeDueAt(record))
+        : NEVER;
       const isNext = due < earliest && !this.#paused.isPaused(record);
       earliest = Math.min(
         earliest,

@@ -65,6 +65,8 @@ export interface ExecutorResourceState {
   instruction: (DispatchedActionId & { readonly finished: boolean }) | null;
   failures: readonly OperationFailCountRecord[];
   failedAt: Instant | null;
+  /** When the last probe after a failed stop ended. */
+  reprobedAt?: Instant;
   lastFailure: FinishedOperationReport | null;
   /** A hash of the configuration that the resource had when it last failed. */
   failedAs: string | null;

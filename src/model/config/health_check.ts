@@ -124,6 +124,8 @@ export interface Life {
   readonly sign?: SignOfLife;
   /** It has sent data on a connection that it already had. */
   readonly servesClients?: true;
+  /** A client is connected to it, or hb cannot tell. A restart may cut a request. */
+  readonly hasRequests?: true;
   /** It has sent an error after the timeout, or hb cannot read its connections. */
   readonly mayRespond?: true;
   /** It seems to wait for a backend. This only names the symptom. */

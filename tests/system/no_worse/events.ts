@@ -1,5 +1,13 @@
 /** What happens to a host, and how an administrator who knows no manager repairs it. */
-import { ADD_NAMES, awaitPort, BUSY_PORT, POOL, type ServerName, type Site } from "./servers.ts";
+import {
+  ADD_NAMES,
+  awaitPort,
+  BUSY_PORT,
+  LOGS,
+  POOL,
+  type ServerName,
+  type Site,
+} from "./servers.ts";
 
 /** The scripts have the variables `unit`, `file` and `listener` of the server. */
 export interface Event {
@@ -11,6 +19,12 @@ export interface Event {
   readonly servers?: readonly ServerName[];
   /** Each server reacts in its own way, so the gate plays the event on all of them. */
   readonly differs?: true;
+  /** The gate applies it to both hosts at the same moment. */
+  readonly isShared?: true;
+  /** The script is a client's, so it must also succeed under hb. */
+  readonly isClient?: true;
+  /** The seconds for which to watch it, if hb's reactions take longer than usual. */
+  readonly seconds?: number;
 }
 
 const WEB: readonly ServerName[] = ["nginx", "httpd", "haproxy"];
@@ -115,6 +129,29 @@ export const EVENTS: Readonly<Record<string, Event>> = {
     ),
     repair: end("rush"),
     servers: WEB,
+  },
+
+  // A report occupies the application's only worker.
+  "long-request": {
+    apply: `echo SERIAL=1 >>/etc/shop.env; ${restart("shop")}; sleep 5; ${awaitPort(8000)}
+      curl -fsS --noproxy '*' -m 40 http://127.0.0.1:8000/report`,
+    repair: `sed -i /SERIAL/d /etc/shop.env; ${restart("shop")}`,
+    servers: WEB,
+    isShared: true,
+    isClient: true,
+  },
+  // The workers wait for their access log, and no signal ends them.
+  "stall-storage": {
+    apply: `fsfreeze --freeze ${LOGS}`,
+    repair: `fsfreeze --unfreeze ${LOGS}`,
+    breaks: "blog",
+    servers: ["nginx"],
+    isShared: true,
+    seconds: 75,
+  },
+  "pause": {
+    apply: `${signal("STOP", "hb $unit db shop")}; sleep 6; ${signal("CONT", "hb $unit db shop")}`,
+    isShared: true,
   },
 
   "nginx-upgrade": {

@@ -45,12 +45,13 @@ async function watch(
   const pending: Promise<Sample>[] = [];
   // A slow request must not delay the next one, so the samples can arrive out of order.
   const arrived: Sample[] = [];
+  const longest = LONGEST_SECONDS + Math.max(0, seconds - EVENT_SECONDS);
   let due = Infinity;
   const done = Promise.allSettled([action]).then(() => due = pending.length + seconds);
   const isSteady = (): boolean =>
     arrived.length >= STEADY_SECONDS && arrived.slice(-STEADY_SECONDS).every(isGood);
   while (
-    (pending.length < due || !isSteady()) && pending.length < LONGEST_SECONDS &&
+    (pending.length < due || !isSteady()) && pending.length < longest &&
     lostSeconds(arrived) <= 2 * FAILOVER_SECONDS
   ) {
     pending.push(pairs.sample().then((sample) => (arrived.push(sample), sample)));
@@ -66,7 +67,7 @@ async function watch(
     `hb is worse than no manager after ${label}:\n${chart(samples)}`,
   );
   assert(
-    pending.length < LONGEST_SECONDS,
+    pending.length < longest,
     `The sites do not recover after ${label}: ${JSON.stringify(samples.at(-1))}`,
   );
   return samples;
@@ -81,10 +82,10 @@ export async function judge(pairs: Pairs, turn: Turn): Promise<void> {
   const active = await pairs.active();
   const indexes = { active: [active], standby: [1 - active], all: [0, 1] };
   for (const [at, { event, target }] of turn.entries()) {
-    const { apply, breaks } = EVENTS[event]!;
+    const { apply, breaks, isClient, seconds = EVENT_SECONDS } = EVENTS[event]!;
     const label = `${event}:${target}`;
-    const action = pairs.run(label, apply, indexes[target]);
-    const samples = await watch(pairs, label, action, EVENT_SECONDS, isNoWorse);
+    const action = pairs.run(label, apply, indexes[target], isClient);
+    const samples = await watch(pairs, label, action, seconds, isNoWorse);
     if (at > 0 || breaks === undefined) continue;
     const isBroken = ({ plain }: Sample): boolean =>
       indexes[target].every((index) => !plain[index]!.includes(breaks));

@@ -29,8 +29,8 @@ const problem = await bootProblem();
 /** Plays turns on new hosts until one fails, and removes them from `left`. Returns the failure. */
 async function play(server: ServerName, left: Turn[]): Promise<readonly string[]> {
   const lab = await BootedLab.open(HB, 4);
+  const pairs = new Pairs(lab, SERVERS[server]);
   try {
-    const pairs = new Pairs(lab, SERVERS[server]);
     await pairs.create(executable);
     await recover(pairs);
     let command = `deno task test no-worse -- ${args.hb ? `--hb ${executable} ` : ""}${server}`;
@@ -49,7 +49,7 @@ async function play(server: ServerName, left: Turn[]): Promise<readonly string[]
     }
     return [];
   } finally {
-    await lab.close();
+    await pairs.close();
   }
 }
 

@@ -1,10 +1,12 @@
 /** Four booted hosts with the same sites: a pair under hb, and a plain pair without a manager. */
+import { assert } from "@std/assert";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
 import type { BootedLab } from "../../support/lab/booted_lab.ts";
+import { DISK_DEVICE, SharedDisk } from "../../support/lab/shared_disk.ts";
 import { enableSsh } from "../hosts/ssh_access.ts";
 import { unpack } from "../services/packages.ts";
 import { addressOf } from "../services/pair.ts";
-import { type Server, type Site, SITES } from "./servers.ts";
+import { LOGS, type Server, type Site, SITES } from "./servers.ts";
 
 /** The sites that clients got at one moment. */
 export interface Sample {
@@ -19,6 +21,7 @@ export class Pairs {
   readonly nodes: readonly BootedHost[];
   /** Each plain host meets the events of the node with the same index. */
   readonly plain: readonly BootedHost[];
+  readonly #disks: SharedDisk[] = [];
 
   constructor(private readonly lab: BootedLab, private readonly server: Server) {
     this.nodes = lab.hosts.slice(0, 2);
@@ -30,6 +33,10 @@ export class Pairs {
     await Promise.all([unpack(this.lab, packages), enableSsh(this.nodes)]);
     await Promise.all(this.lab.hosts.map(async (host) => {
       for (const [path, text] of Object.entries(files)) await host.write(path, text);
+      const disk = await SharedDisk.create();
+      this.#disks.push(disk);
+      await disk.attach(host);
+      await host.shell(`mkdir -p ${LOGS}; mount ${DISK_DEVICE} ${LOGS}`);
       // The lab has no name server and no start links. No event concerns the firewall.
       await host.shell(`set -e
         sed -i 's/^hosts:.*/hosts: files/' /etc/nsswitch.conf; rm -f /etc/rc?.d/K*
@@ -40,19 +47,34 @@ export class Pairs {
     await this.nodes[0]!.shell(`set -e\n${setUp}`);
   }
 
+  /** A host cannot end while its disk is frozen. */
+  async close(): Promise<void> {
+    await Promise.allSettled(
+      this.lab.hosts.map((host) => host.run("fsfreeze", "--unfreeze", LOGS)),
+    );
+    await this.lab.close();
+    for (const disk of this.#disks) await disk[Symbol.asyncDispose]();
+  }
+
   /** The index of the node that has the shop's virtual IP, or 0 if neither has it. */
   async active(): Promise<number> {
     return await this.nodes[1]!.shell(`ip -brief address show to ${SITES.shop}`) === "" ? 0 : 1;
   }
 
   /** Runs a script on some nodes and their plain hosts concurrently. Only hb may make it fail. */
-  async run(label: string, script: string, indexes: readonly number[]): Promise<void> {
+  async run(
+    label: string,
+    script: string,
+    indexes: readonly number[],
+    mustPass = false,
+  ): Promise<void> {
     const { unit, file, listener } = this.server;
     const text = `set -e; unit=${unit} file=${file} listener='${listener}'
       logger -t event ${label}\n${script}`;
     await Promise.all(indexes.flatMap((at) => [
       this.plain[at]!.shell(text),
       this.nodes[at]!.run("sh", "-c", text).then(({ code, output }) => {
+        assert(code === 0 || !mustPass, `hb has made ${label} fail: ${output}`);
         if (code !== 0) console.log(`  ${label} fails on ${this.nodes[at]!.name}: ${output}`);
       }),
     ]));

@@ -34,6 +34,8 @@ export interface Server {
 }
 
 export const BUSY_PORT = 9100;
+/** Each host has a small disk here. */
+export const LOGS = "/var/log/nginx";
 /** The most connections that a web server takes. */
 export const POOL = 50;
 /** A client waits this long, so a slow site counts as served. */
@@ -45,15 +47,15 @@ const PATIENCE_SECONDS = 8;
  */
 const APP = `use IO::Socket::INET;
 my ($port, $backend) = @ARGV;
-$SIG{CHLD} = "IGNORE";
+$SIG{CHLD} = $SIG{PIPE} = "IGNORE";
 die "bad release" if $ENV{CRASH};
 sleep $ENV{WARM_UP};
 $backend &&= (IO::Socket::INET->new($backend) or die "no backend")->peerhost . ":9000";
 my $server = IO::Socket::INET->new(LocalAddr => "127.0.0.1:$port", Listen => 99, ReuseAddr => 1) or die;
 while (1) {
   my $client = $server->accept or next;
-  next if fork;
-  while (<$client>) { last if /^\\r?$/ }
+  next if !$ENV{SERIAL} && fork;
+  while (<$client>) { sleep 25 if m{GET /report}; last if /^\\r?$/ }
   sleep $ENV{DELAY};
   my $status = $ENV{STATUS} || 200;
   if ($backend) {
@@ -61,7 +63,7 @@ while (1) {
     $status = 503 unless $db and print $db "\\n" and <$db>;
   }
   print $client "HTTP/1.0 $status Status\\r\\nContent-Length: 0\\r\\n\\r\\n";
-  exit;
+  $ENV{SERIAL} ? close $client : exit;
 }
 `;
 

@@ -20,13 +20,18 @@ const eventsOf = (server: ServerName): readonly string[] =>
 
 /** Two different events, each on any target. */
 function draw(server: ServerName, random: Random): Turn {
-  const first = random.pick(eventsOf(server));
-  const second = random.pick(eventsOf(server).filter((event) => event !== first));
+  // Another event would end the client's request, or wait for the stalled disk.
+  const events = eventsOf(server).filter((event) => !EVENTS[event]!.isShared);
+  const first = random.pick(events);
+  const second = random.pick(events.filter((event) => event !== first));
   return [first, second].map((event) => ({ event, target: random.pick(TARGETS) }));
 }
 
 /** The event hits one node, and then both. */
-const spread = (event: string): Turn => [{ event, target: "active" }, { event, target: "standby" }];
+const spread = (event: string): Turn =>
+  EVENTS[event]!.isShared
+    ? [{ event, target: "all" }]
+    : [{ event, target: "active" }, { event, target: "standby" }];
 
 /** The gate's turns: each event on one of its servers, and a random turn on each server. */
 export function divide(random: Random): Map<ServerName, Turn[]> {

@@ -47,7 +47,8 @@ export async function runCommandCheck(
   }
   if (outcome.kind === "timedOut") {
     const detail = `timed out after ${formatMillis(timeout)}`;
-    return { verdict: "failed", cause: "timeout", detail };
+    // hb cannot see what the service does for its other clients.
+    return { verdict: "failed", cause: "timeout", detail, hasRequests: true };
   }
   const { status } = outcome;
   if (status === 0) return { verdict: "passed", cause: null, detail: "exit status 0" };

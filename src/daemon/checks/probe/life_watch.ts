@@ -63,7 +63,8 @@ export class LifeWatch {
   /** Adds the best sign of life since the previous attempt. */
   annotate(result: HealthCheckResult): HealthCheckResult {
     if (result.verdict === "passed" || result.cause === "refused") this.reset();
-    if (result.verdict !== "failed" || !isUnanswered(result)) return result;
+    if (result.verdict !== "failed") return result;
+    if (!isUnanswered(result)) return result.isTemporary ? this.#annotateRejection(result) : result;
     this.#failingSince ??= bootNow();
     void this.search();
     const [progress, late] = [this.#read(), this.#lateAnswer];
@@ -77,7 +78,27 @@ export class LifeWatch {
       };
     }
     const life = this.#lifeOf(progress, result.isQueueStalled === true);
-    return { ...result, ...late !== null && isWrongResponse(late) && WAITING, ...life };
+    return {
+      ...result,
+      ...late !== null && isWrongResponse(late) && WAITING,
+      ...this.#hasRequests(progress) && { hasRequests: true },
+      ...life,
+    };
+  }
+
+  /** A server at its limit answers 503, and goes on serving the clients that it has. */
+  #annotateRejection(result: HealthCheckResult & { verdict: "failed" }): HealthCheckResult {
+    this.#failingSince ??= bootNow();
+    const progress = this.#read();
+    return typeof progress !== "string" && progress.serves
+      ? { ...result, servesClients: true }
+      : result;
+  }
+
+  /** A client that has given up has closed its end. hb's own open attempt is no client. */
+  #hasRequests({ reading }: Progress): boolean {
+    const open = reading.values().filter(({ isHalfClosed }) => !isHalfClosed).toArray().length;
+    return open > Number(this.#hasAcceptedCheck());
   }
 
   reset(): void {

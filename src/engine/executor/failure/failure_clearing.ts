@@ -129,7 +129,7 @@ export class ResourceFailureClearer {
   /**
    * Handles the result of repeating a probe that had failed. If it fails again, the resource stays
    * banned from this node, and hb waits longer before the next attempt. Otherwise, hb clears the
-   * failure and probes the resource normally.
+   * failure and probes the resource normally. After a failed stop, it must find the resource stopped.
    */
   noteRepeatedProbe(
     record: ExecutorResourceState,
@@ -141,6 +141,13 @@ export class ResourceFailureClearer {
       "probe",
       outcome,
     );
+    if (record.state === "stopFailed") {
+      record.reprobedAt = now;
+      if (meaning.verdict === "stopped" && !isHardFailure(meaning)) {
+        this.cleanUp(record, "verified");
+      }
+      return;
+    }
     if (!isHardFailure(meaning) && meaning.verdict !== "failed") {
       return this.cleanUp(record, "verified");
     }

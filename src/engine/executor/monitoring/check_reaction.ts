@@ -20,6 +20,8 @@ export interface CheckFacts {
   /** The evidence of `Life`, from any attempt of the last minute. */
   readonly servesClients: boolean;
   readonly mayRespond: boolean;
+  /** The evidence of `Life`, from the last attempt. */
+  readonly hasRequests: boolean;
   /** False if `fall` is set, or if waiting cannot help. */
   readonly isPatient: boolean;
   /** A move takes only the followers of a clone instance, and stops or demotes no instance. */
@@ -30,7 +32,7 @@ export interface CheckFacts {
   readonly followsAddress: boolean;
   /** systemd restarts the unit on request, and a stop would cancel that job. */
   readonly isRestarting?: boolean;
-  /** The process lives, and may have closed its port only for a reload, as HAProxy does. */
+  /** The process lives, and may be reloading, as HAProxy does, or recovering, as a database does. */
   readonly mayReopen: boolean;
   /** How long the service usually takes to start. */
   readonly startTime: Millis;
@@ -63,7 +65,8 @@ function delaysFor(facts: CheckFacts): Delays {
       if (!facts.mayReopen) return { restart: 0 };
       return isCloned ? { move: 0, restart: PAUSE } : { count: 0, restart: wait(PAUSE) };
     case "wrong":
-      return { move: hasPeer ? 0 : wait(BRIEF * 2 ** failures) };
+      if (hasPeer) return { move: 0 };
+      return { move: isPatient && facts.servesClients ? HOPELESS : wait(BRIEF * 2 ** failures) };
     case "flaky":
       return hasPeer ? { move: 0 } : {};
     case "busy":
@@ -76,7 +79,9 @@ function delaysFor(facts: CheckFacts): Delays {
         ...!facts.mayRespond && { restart: HOPELESS },
       };
     case "frozen":
-      return isCloned ? { move: 0, restart: PAUSE } : { count: 0, restart: wait(pause) };
+      // Long requests that occupy all workers look the same.
+      if (!isCloned) return { count: 0, restart: facts.hasRequests ? slow : wait(pause) };
+      return { move: 0, restart: isPatient && facts.hasRequests ? HOPELESS : PAUSE };
   }
 }
 

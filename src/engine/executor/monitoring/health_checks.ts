@@ -608,8 +608,8 @@ export class HealthCheckScheduler {
       symptom,
       isPatient: check.isPatient === true && (result.cause !== "tls" || symptom !== "wrong"),
       isCloned,
-      // A command does not show why it failed, and a single instance's clients would have to wait.
-      mayReopen: "hasProcess" in result && (isCloned || result.cause === "refused"),
+      mayReopen: "hasProcess" in result,
+      hasRequests: "hasRequests" in result,
       hasPeer: this.#peersOf(record).compared.size > 0,
       startTime: record.verdict.usualStartTime ?? 0,
     });

@@ -5,7 +5,6 @@
 import { resourceIdWithoutInstanceNumber } from "../../../executor/mod.ts";
 import {
   allowsReaction,
-  backingsOf,
   type ClusterNodeState,
   type ClusterState,
   colocationClosureOf,
@@ -82,8 +81,10 @@ export function needsRestartForCheck(
   all: Cluster,
 ): boolean {
   const { nodes } = all;
-  if (!mayBeCured(id, node.resources?.[id], nodes) || checksItsSite(id, all)) return false;
-  if (resourceStatusOn(node, { id }).changing || !mayShareFailure(id, node, nodes)) return true;
+  if (!mayBeCured(id, node.resources?.[id], nodes) || isAddress(id, all)) return false;
+  if (resourceStatusOn(node, { id }).changing) return true;
+  if (isLastCopy(id, node, nodes)) return false;
+  if (!mayShareFailure(id, node, nodes)) return true;
   const rivals = rivalsOf(id, node, nodes);
   const areAllFailing = rivals.every((other) =>
     checkOn(other, id) === "failing" && !resourceStatusOn(other, { id }).changing
@@ -107,9 +108,21 @@ export function needsRestartForCheck(
   return areAllFailing && first === node;
 }
 
-/** The check of such an address tests the services behind it, which its restart cannot cure. */
-const checksItsSite = (id: ResourceId, { config }: Cluster): boolean =>
-  backingsOf(id, config).length > 0 &&
+/**
+ * True if a restart has failed on every other node, and this instance still has its port. The cause
+ * may be shared, as stalled storage is, and would then take the last copy too.
+ */
+function isLastCopy(id: ResourceId, node: ClusterNodeState, nodes: Nodes): boolean {
+  const own = node.resources?.[id];
+  if (own?.outdoes === undefined || own.check?.symptom === "down") return false;
+  const others = nodes.filter((other) => other !== node && other.standing === "online")
+    .flatMap(({ resources }) => resources?.[id] ?? []);
+  return others.every(({ state }) => state !== "started") &&
+    others.some(({ lastFailure }) => ["start", "stop"].includes(lastFailure?.action ?? ""));
+}
+
+/** The check of an address tests the services behind it, which its restart cannot cure. */
+const isAddress = (id: ResourceId, { config }: Cluster): boolean =>
   config.resources.some((one) => one.id === id && isIpAddressAgent(one.agent));
 
 const hasHealthyPrimary = (id: ResourceId, nodes: Nodes): boolean =>
