@@ -93,7 +93,8 @@ export async function judgeMistake(
 
   // The boot can reveal a mistake that hb could not see before.
   if (!isNoticed && await awaitWarning(cluster, SCAN_SECONDS)) await recover();
-  if (!isNoticed && !isUndone) await step.undo?.(cluster, node);
+  // With a third node, the warning can end while the cause remains.
+  if (!isUndone && (!isNoticed || step.cause)) await step.undo?.(cluster, node);
   await recover();
   await checkSites(cluster);
 }
