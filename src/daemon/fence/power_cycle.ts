@@ -12,7 +12,10 @@ import { failedFenceOutcome } from "./call.ts";
 
 type Call = (action: "status" | "off") => Promise<FenceAgentResult>;
 
-/** False if the agent cannot show that the node is off, or must do a reboot in one call. */
+/**
+ * False if the agent cannot show that the node is off, or must do a reboot in one call. An agent
+ * without `reboot` cuts a path, such as a switch port, which must stay off.
+ */
 export function switchesPower(
   { device, action, target }: FenceAgentOperation,
   self: string,
@@ -21,7 +24,7 @@ export function switchesPower(
   const isCycle = (device.params["method"] ?? method)?.toLowerCase() === "cycle";
   return (action === "off" || (action === "reboot" && !isCycle && target !== self)) &&
     device.verify && !device.unfencing && !usesSbdFenceAgent(device) &&
-    ["off", "status", "on"].every((one) => actions?.includes(one));
+    ["off", "status", "on", action].every((one) => actions?.includes(one));
 }
 
 /** Returns `isOff` if the node was off already. The caller of `off` verifies the result itself. */

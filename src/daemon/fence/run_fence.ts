@@ -12,6 +12,7 @@ import {
   type FenceDeviceConfig,
   type FenceDeviceName,
   findSecretsInParams,
+  type Instant,
   type Millis,
   millisBetween,
   usesSbdFenceAgent,
@@ -41,6 +42,8 @@ export class FenceOperationRunner {
   readonly #agents: FenceMetadataCache;
   readonly #monitors = new Map<FenceDeviceName, Cancellable>();
   readonly #powerOns = new Map<FenceDeviceName, Cancellable>();
+  /** When a reboot that lacks its power-on sent `off`, by device and target. A retry completes it. */
+  readonly #switchedOff = new Map<string, Instant>();
 
   /**
    * @param finished receives the result of each operation, exactly once. It is always called
@@ -86,7 +89,9 @@ export class FenceOperationRunner {
     const traits = device.agent.kind === "fence"
       ? await this.#agents.traitsOf(device.agent.name, timeout * METADATA_SHARE)
       : null;
+    const key = `${device.name} ${operation.target}`;
     const call = (action: FenceAgentOperation["action"]): Promise<FenceAgentResult> => {
+      if (action === "off") this.#switchedOff.set(key, bootNow());
       const left = Math.max(0, Math.round(timeout - millisBetween(start, bootNow())));
       return runFenceOperation({ ...operation, action, timeout: left }, this.host, this.#agents);
     };
@@ -94,8 +99,13 @@ export class FenceOperationRunner {
       return await runFenceOperation(operation, this.host, this.#agents);
     }
     const result = await powerOff(call, action === "reboot");
-    if (result.kind === "done" && action === "reboot") void this.#powerOn(operation);
-    return result;
+    if (result.kind === "failed" && action === "reboot") return result;
+    const offAt = this.#switchedOff.get(key);
+    const isOwn = offAt !== undefined && millisBetween(offAt, bootNow()) < RETRY_WINDOW;
+    this.#switchedOff.delete(key);
+    if (!isOwn || action !== "reboot") return result;
+    void this.#powerOn(operation);
+    return { kind: "done" };
   }
 
   async #powerOn(operation: FenceAgentOperation): Promise<void> {
@@ -116,6 +126,8 @@ export class FenceOperationRunner {
 
 /** A device that fences two nodes in turn needs this long to send the first its power-on. */
 const POWER_ON_GRACE: Millis = 5000;
+
+const RETRY_WINDOW: Millis = 600_000;
 
 /** The fraction of an operation's timeout that the meta-data query may use. */
 const METADATA_SHARE = 0.25;

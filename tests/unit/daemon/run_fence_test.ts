@@ -250,7 +250,14 @@ Deno.test("fence_scsi receives a reservation key that stays the same across hb v
 async function fenceByPower(
   dir: string,
   host: FenceAgentPathsAndNames,
-  { state = "on", on = "echo on >state", xml = metadata([], ALL), action = "reboot", changes = {} },
+  {
+    state = "on",
+    off = "echo off >state",
+    on = "echo on >state",
+    xml = metadata([], ALL),
+    action = "reboot",
+    changes = {},
+  },
 ) {
   const device = { ...await agent(dir, xml), verify: true, ...changes };
   await Deno.writeTextFile(`${dir}/state`, state);
@@ -263,19 +270,22 @@ cd ${dir}; action=$(sed -n s/^action=//p)
 echo $action >>calls
 case $action in
   status) grep -q on state || exit 2 ;;
-  off) grep -q stuck state || echo off >state ;;
+  off) grep -q stuck state || { ${off}; } ;;
   on) ${on} ;;
 esac`,
   );
   const problems: string[] = [];
-  const { promise, resolve } = Promise.withResolvers<FenceAgentResult>();
+  let end: (outcome: FenceAgentResult) => void;
   const runner = new FenceOperationRunner(
     host,
-    (_, outcome) => resolve(outcome),
+    (_, outcome) => end(outcome),
     (one) => problems.push(one),
   );
-  runner.run({ ...fenceOperationFor(device, action as "reboot"), timeout: 3000 });
-  return { result: await promise, problems };
+  const retry = () => new Promise<FenceAgentResult>((resolve) => {
+    end = resolve;
+    runner.run({ ...fenceOperationFor(device, action as "reboot"), timeout: 3000 });
+  });
+  return { result: await retry(), problems, retry };
 }
 
 Deno.test("off is the proof of a reboot, and a power-on that hangs is only reported", () =>
@@ -319,6 +329,19 @@ Deno.test("a reboot stays one call if the agent or the node cannot split it", ()
     }
     await fenceByPower(dir, { ...host, node: "n2" as typeof host.node }, {});
     assertEquals(await calls(dir), ["reboot"]);
+  }));
+
+Deno.test("a path that an agent without reboot has cut stays cut", () =>
+  inDirectory(async (dir, host) => {
+    await fenceByPower(dir, host, { xml: metadata([], ALL.filter((one) => one !== "reboot")) });
+    assertEquals(await calls(dir), ["off"]);
+  }));
+
+Deno.test("the retry of a reboot powers on what the first attempt has powered off", () =>
+  inDirectory(async (dir, host) => {
+    const first = await fenceByPower(dir, host, { off: "echo off >state; exit 1" });
+    assertEquals([first.result.kind, await first.retry()], ["failed", DONE]);
+    await eventually(async () => (await calls(dir)).join() === "status,off,status,on");
   }));
 
 Deno.test("a plug in the parameters replaces hb's", () =>

@@ -144,7 +144,7 @@ Deno.test("a fence agent's status call counts as successful only if the agent re
   assertEquals(judged("status", BROKEN), "1 failed: login failed");
   assertEquals(judged("reboot", DONE), "1 done");
   assertEquals(judged("off", BROKEN), "1 failed: login failed");
-  assertEquals(judged("off", { kind: "isOff" }).slice(0, 8), "1 failed");
+  assertEquals(judged("off", { kind: "isOff" }), "1 done: it was already off, so hb leaves it off");
 });
 
 Deno.test("if a node cannot use the requested fence device, it fails the fence request immediately and gives the reason", () => {
