@@ -14,24 +14,7 @@ export const DIALECTS = [
   ["slave", "master"],
 ] as const;
 
-const SESSIONS = "from information_schema.processlist where";
-
-/** Lists the id and the client's port of each TCP session that is running a statement. */
-export const BUSY_SESSIONS = `select id, substring_index(host, ':', -1) ${SESSIONS} ` +
-  "host like '%:%' and user <> 'system user' and id <> connection_id() and " +
-  "command in ('Query', 'Execute', 'Bulk_execute', 'Killed')";
-
-/**
- * Returns the ids of the *orphans*: the sessions whose connection is gone, so that no client can
- * receive their acknowledgement.
- * @param sessions the rows of `BUSY_SESSIONS`.
- * @param connections lines that end with a peer's port, as those of `ss -Htn` do.
- */
-export function orphansIn(sessions: string, connections: string): readonly number[] {
-  const ports = new Set([...connections.matchAll(/:(\d+) *$/gm)].map(([, port]) => port));
-  return [...sessions.matchAll(/^(\d+)\t(\d+)$/gm)]
-    .flatMap(([, id, port]) => ports.has(port) ? [] : Number(id));
-}
+export const SESSIONS = "from information_schema.processlist where";
 
 const countOf = (orphans: readonly number[]): string =>
   `select count(*) as Orphans ${SESSIONS} id in (${orphans.join()}) and command <> 'Sleep'`;

@@ -9,11 +9,9 @@ import { bootNow } from "../../host/system/clock.ts";
 import { PeriodicTask } from "../../host/system/periodic_task.ts";
 import { awaitWithTimeout } from "../../host/system/time_limit.ts";
 import type { DatabaseReport, MariadbServer, Millis } from "../../model/mod.ts";
-import { isLocalAddress } from "../checks/probe/local_check.ts";
+import { type Answer, endSessions, findOrphans, type Shell } from "./mariadb_orphans.ts";
 import {
-  BUSY_SESSIONS,
   DIALECTS,
-  orphansIn,
   queryFor,
   readStatus,
   sessionIn,
@@ -28,10 +26,8 @@ const WHILE_COMMITTING: Millis = 200;
 /** A node that shuts down needs the position before it exits, but a hung server must not delay it. */
 const FINAL_WITHIN: Millis = 1000;
 
-type Answer = Readonly<{ output: string; hasEnded: boolean; isGood: boolean }>;
-
 /** A list of all 65,535 ports must fit. */
-const MAX_OUTPUT = 2 ** 19;
+const MAX_OUTPUT = 2 ** 20;
 
 export class MariadbWatch {
   facts: DatabaseReport = { isPending: true };
@@ -48,6 +44,8 @@ export class MariadbWatch {
   /** The addresses of the last removal, until their orphans are known. */
   #removed: readonly string[] | null = [];
   #orphans: readonly number[] = [];
+  /** The orphans of a known removal that are still to be ended. */
+  #cut: readonly number[] = [];
   #search: Promise<string | null> | null = null;
   /** A query that has timed out, as on a full disk. Its session stays, and so would each new one. */
   #stuck: number | undefined;
@@ -90,34 +88,20 @@ export class MariadbWatch {
     }
   }
 
-  /**
-   * Finds the orphans, and ends those of a known removal. The server finishes a commit that has
-   * begun, and rolls any other statement back. Returns the output of a failure, or null.
-   */
-  async #endOrphans(removed: readonly string[]): Promise<string | null> {
-    const sessions = await this.#shell(`${this.client} -NBe "$0"`, BUSY_SESSIONS);
-    if (!sessions.isGood) return sessions.output;
-    // Removing the address usually destroys its sockets, so only the others can be listed.
-    // A slow server may have its address back.
-    const filter = removed.filter((one) => !isLocalAddress(one)).map((one) =>
-      `not src ${one.includes(":") ? `[${one}]` : one}`
-    ).join(
-      " and ",
-    );
-    const others = sessions.output === "" ? sessions : await this.#shell(
-      `all=$(ss -Htn "$0") && echo "$all" | sed 's/.*:/:/' | sort -u`,
-      filter,
-    );
-    if (!others.isGood) return `ERROR 1: cannot list the connections: ${others.output}`;
-    const orphans = orphansIn(sessions.output, others.output);
-    if (removed.length > 0 && orphans.length > 0) {
-      await this.#shell(
-        `echo "$0" | ${this.client} --force`,
-        orphans.map((id) => `kill ${id};`).join("\n"),
-      );
-    }
-    if (removed === this.#removed) [this.#removed, this.#orphans] = [null, orphans];
+  /** Returns the output of a failure, or null. */
+  async #findOrphans(removed: readonly string[]): Promise<string | null> {
+    const found = await findOrphans(this.client, removed, this.#shell);
+    if (typeof found === "string") return found;
+    if (removed !== this.#removed) return null;
+    [this.#removed, this.#orphans] = [null, found.suspected];
+    this.#cut = removed.length > 0 ? found.certain : [];
     return null;
+  }
+
+  async #endOrphans(): Promise<void> {
+    const cut = this.#cut;
+    if (cut.length === 0) return;
+    if (await endSessions(this.client, cut, this.#shell) && cut === this.#cut) this.#cut = [];
   }
 
   get #pause(): Millis {
@@ -127,13 +111,16 @@ export class MariadbWatch {
   async #sample(): Promise<void> {
     const query = ++this.#queries;
     // A slow server's search outlasts a sample, so the samples share it.
-    const search = this.#removed && (this.#search ??= this.#endOrphans(this.#removed));
+    const search = this.#removed && (this.#search ??= this.#findOrphans(this.#removed));
     const failure = await search;
     if (search === this.#search) this.#search = null;
     if (query !== this.#queries) return;
+    await this.#endOrphans();
     const output = failure ?? await this.#query();
     if (query !== this.#queries) return;
     const status = readStatus(output, this.#last);
+    // A server that restarts uses its session ids again.
+    if (!status?.hasOrphans) this.#cut = [];
     if (status === null) return this.#publish(this.#unanswered(output));
     this.#last = status;
     const { uptime: _, needsWorkers: __, hasOrphans, ...server } = status;
@@ -170,7 +157,7 @@ export class MariadbWatch {
     return this.#shell(`${this.client} --unbuffered -Ee "$0"`, query);
   }
 
-  async #shell(script: string, operand: string): Promise<Answer> {
+  readonly #shell: Shell = async (script, operand) => {
     const args = ["-c", script, operand];
     const outcome = await runProgram(
       { programs: ["/bin/sh"], args, env: { ...ENV, PATH: `/usr/local/bin:${ENV.PATH}` } },
@@ -181,7 +168,7 @@ export class MariadbWatch {
       hasEnded: outcome.kind === "exited",
       isGood: outcome.kind === "exited" && outcome.status === 0,
     };
-  }
+  };
 
   /** The client has the errors 2000 to 2999 and 5000 to 5999, and 1053 announces a shutdown. */
   #unanswered(output: string): DatabaseReport {

@@ -1,10 +1,7 @@
 import { assert, assertEquals } from "@std/assert";
 import { mariadbUnitsIn } from "../../../src/daemon/agent/unit_overrides.ts";
-import {
-  orphansIn,
-  readStatus,
-  type Status,
-} from "../../../src/daemon/databases/mariadb_status.ts";
+import { readStatus, type Status } from "../../../src/daemon/databases/mariadb_status.ts";
+import { orphansIn } from "../../../src/daemon/databases/mariadb_orphans.ts";
 import { MariadbWatch } from "../../../src/daemon/databases/mariadb_watch.ts";
 import { holdsWithin } from "../../../src/daemon/databases/probe.ts";
 
@@ -115,14 +112,17 @@ Deno.test(
   () =>
     withWatch(async (watch, reply, log) => {
       const server = Deno.listen({ hostname: "127.0.0.1", port: 0 });
-      using client = await Deno.connect(server.addr);
+      using client = await Deno.connect({ hostname: "127.0.0.1", port: server.addr.port });
       // The listing of the sessions is slower than the wait of the removal.
       const sessions =
-        `case $* in *substring_index*) sleep 0.3; printf '7\\t1\\n8\\t${client.localAddr.port}\\n' ;;
+        `case $* in *substring_index*) sleep 0.3; printf '%s\\t%s\\t${server.addr.port}\\t1\\n' 7 1 8 ${client.localAddr.port} ;;
+        *In_use*) printf 'shop\\tlegacy\\t1\\t0\\n' ;; *"'legacy'"*) echo $rollsBack ;;
         --force) cat >>killed ;; *Orphans*) cat killed >>log ;; esac`;
       reply(outputOf({ Orphans: 1 }), sessions);
       await watch.noteRemoval(["192.0.2.1"]);
       await soon(() => watch.facts.mariadb?.isCommitting === true);
+      await soon(() => /id in \(7\).*\n$/.test(log()));
+      reply(outputOf({ Orphans: 1 }), `rollsBack=YES; ${sessions}`);
       await soon(() => /id in \(7\).*\nkill 7;\n$/.test(log()));
       assertEquals(watch.facts.mariadb?.final, undefined);
       reply(outputOf({ Orphans: 0 }));
@@ -179,7 +179,18 @@ Deno.test("only the loaded units of a server are ordered before hb", () => {
 });
 
 Deno.test("only a session whose connection is gone is an orphan", () => {
-  const connections = "ESTAB 0 0 10.0.0.1:3306 10.0.0.2:40570  \n:51000\n";
-  assertEquals(orphansIn("25\t40570\n26\t3306\n27\t51000\n28\t4057\n", connections), [26, 28]);
-  assertEquals(orphansIn("ERROR 2002 (HY000): Can't connect\n", ""), []);
+  const sessions = [
+    [25, 400, 1],
+    [26, 401, 1],
+    [27, 402, 1],
+    [28, 403, 1],
+    [29, 403, 0],
+    [30, 9, 0],
+  ]
+    .map(([id, port, isBusy]) => `${id}\t${port}\t3306\t${isBusy}\n`).join("");
+  const served = "      1 400  \n      1 403\n";
+  assertEquals(orphansIn(sessions, served, `${served}      1 402\n`), {
+    suspected: [26, 27, 28],
+    certain: [26],
+  });
 });
