@@ -65,7 +65,9 @@ class Verdict {
     progress: ControlRequestProgress,
     document: StatusDocument,
   ): Promise<ControlRequestProgress> {
-    const [loss] = this.losses = findLosses(this.working, document);
+    const [loss] = this.losses = findLosses(this.working, document)
+      // An order that has left a service in place has not made its check fail.
+      .filter(({ failsOn, service }) => undo === undefined || failsOn !== service.node);
     const isBroken = loss?.state === "broken";
     const ids = this.losses.map(({ service }) => service.id);
     this.isFinal = (isBroken || !isStarting(ids, document)) && !hasFailedStop(ids, document);

@@ -47,6 +47,9 @@ Deno.test("an isolated node refuses cluster-wide commands, even before it has de
 Deno.test("an isolated node accepts commands that affect only itself, and warns that the state of its peers is unknown", async () => {
   const rig = Rig.settled({ nodes: 3, ...WEB });
   isolateNode(rig, N1);
+  // It still runs the service, and no peer confirms a successor.
+  assertMatch(await hb(rig, N1, "standby"), /^\[1\].*nothing was changed.*or add --force/);
+  rig.run(1000);
   for (const line of ["standby", "online", "cleanup --node n1", "tool crm_standby -v on"]) {
     assertMatch(await hb(rig, N1, line), /^\[0\].*the state of the other nodes is unknown/, line);
   }

@@ -250,7 +250,12 @@ export class CommandQueue {
     if (this.#trial?.waiting === waiting) this.#trial = null;
     if (lacksQuorum || isLate) {
       const why = lacksQuorum ? "has no quorum" : `cannot reach ${missing ?? "its peers in time"}`;
-      const local = command.request.kind === "cleanup" ? `, or add --node ${self}` : "";
+      const { request } = command;
+      const local = request.kind === "cleanup"
+        ? `, or add --node ${self}`
+        : request.kind === "standby" && request.node === self
+        ? ", or add --force"
+        : "";
       const remedy = `Check hb status, and repeat the command on a node that has quorum${local}`;
       return [reply(command, `${self} ${why}; nothing was changed. ${remedy}`)];
     }
