@@ -113,6 +113,15 @@ async function checkUnits(t: Deno.TestContext, host: BootedHost): Promise<void> 
       await expect("alias", "probe", "stopped");
     },
   );
+  await t.step("a probe names a part that runs without its unit", async () => {
+    const { programs, args } = agentInvocationOf(operation("systemd:plain", "probe"), HOST)!;
+    const probe = async () => (await host.run(...programs, ...args)).output;
+    await host.shell("systemd-run --unit=helper -p PartOf=plain.service sleep 999");
+    assertMatch(await probe(), /^PartRuns=helper.service$/m);
+    await expect("plain", "probe", "stopped");
+    await host.shell("systemctl stop helper");
+    assertNotMatch(await probe(), /PartRuns/);
+  });
   await t.step("a unit still runs while a shutdown's stop job waits for hb", async () => {
     await host.write("/run/systemd/system/hb-resources.target", "[Unit]\nDescription=hb\n");
     const units = "holder hb-resources.target plain";

@@ -90,7 +90,7 @@ export class LifeWatch {
   #annotateRejection(result: HealthCheckResult & { verdict: "failed" }): HealthCheckResult {
     this.#failingSince ??= bootNow();
     const progress = this.#read();
-    return typeof progress !== "string" && progress.serves
+    return typeof progress !== "string" && progress.streams
       ? { ...result, servesClients: true }
       : result;
   }

@@ -8,6 +8,8 @@ export interface Progress {
   readonly reading: Reading;
   /** The service has sent data to an existing client, or keeps receiving an upload. */
   readonly serves: boolean;
+  /** It has sent data that answers no new request, so the data is no mere rejection. */
+  readonly streams: boolean;
   readonly reads: boolean;
   /** It has taken a request on a new connection. */
   readonly accepts: boolean;
@@ -29,7 +31,7 @@ export function progressOf(
   lasted: number,
 ): Progress {
   const reading = new Map<number, TcpSocket & { age: number }>();
-  let [serves, reads, accepts, unanswered] = [false, false, false, 0];
+  let [serves, streams, reads, accepts, unanswered] = [false, false, false, false, 0];
   for (const now of sockets.filter(({ isAccepted }) => isAccepted)) {
     const old = before?.get(now.id);
     const age = old === undefined ? (before === null ? SETTLED : 0) : old.age + 1;
@@ -43,9 +45,11 @@ export function progressOf(
     reads ||= hasRead;
     const isUpload = hasRead && old.receivedAgo < Math.min(old.sentAgo, lasted);
     serves ||= age >= SETTLED && (now.written > old.written || isUpload);
+    streams ||= age >= SETTLED && now.written > old.written && !hasRead;
   }
   const hasClients = reading.values().some((one) => one.written > 0 && !one.isHalfClosed);
-  return { reading, serves, reads, accepts, hasClients, isAwaited: 2 * unanswered > reading.size };
+  const isAwaited = 2 * unanswered > reading.size;
+  return { reading, serves, streams, reads, accepts, hasClients, isAwaited };
 }
 
 /** True if the client has given up, was never answered, or was not answered since the failure. */

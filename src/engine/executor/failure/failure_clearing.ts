@@ -143,7 +143,8 @@ export class ResourceFailureClearer {
     );
     if (record.state === "stopFailed") {
       record.reprobedAt = now;
-      if (meaning.verdict === "stopped" && !isHardFailure(meaning)) {
+      const hasPart = "output" in outcome && /^PartRuns=/m.test(outcome.output);
+      if (meaning.verdict === "stopped" && !isHardFailure(meaning) && !hasPart) {
         this.cleanUp(record, "verified");
       }
       return;

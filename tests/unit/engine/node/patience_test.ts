@@ -58,7 +58,7 @@ Deno.test("an address whose check fails stays if it has no other node", () => {
 });
 
 /** Both instances freeze, and their stops fail. */
-function stall(agent: string, more: readonly string[] = []): ServiceRig {
+function stall(agent: string, more: readonly string[] = [], down = () => "inactive"): ServiceRig {
   const app = [`agent = "${agent}"`, CHECK, "stateless = true", ...more];
   const rig = new ServiceRig({ nodes: 2, groups: ["web: vip app prefer n1"], resource: { app } });
   let isStalled = false;
@@ -66,7 +66,7 @@ function stall(agent: string, more: readonly string[] = []): ServiceRig {
   rig.agent = (node, { action, resource: { id, agent } }) => {
     if (id === "app" && action === "stop" && isStalled) return exited(1, "processes survive");
     if (agent.class !== "systemd" || (action !== "probe" && action !== "monitor")) return null;
-    const state = rig.runsOn(node).includes(id) ? "active\nSubState=running" : "inactive";
+    const state = rig.runsOn(node).includes(id) ? "active\nSubState=running" : down();
     return exited(0, `LoadState=loaded\nActiveState=${state}\n`);
   };
   rig.boot().during(20_000);
@@ -91,4 +91,23 @@ Deno.test("a failed stop lasts for an agent, and with an explicit on_fail", () =
     end(rig, n2);
     assertEquals(rig.during(5 * MINUTE), []);
   }
+});
+
+Deno.test("a failed stop lasts while a part of the unit runs", () => {
+  let part = "\nPartRuns=worker.service";
+  const rig = stall("systemd:app", [], () => `inactive${part}`);
+  end(rig, n2);
+  assertEquals(rig.during(MINUTE), []);
+  part = "";
+  assertEquals(rig.during(10_000), ["start app n2"]);
+});
+
+Deno.test("a frozen last copy is restarted if the other's start has failed at once", () => {
+  const rig = pair([...APP, "stateless = true"]);
+  rig.during(20_000);
+  rig.agent = (node, { action, resource }) =>
+    node === n2 && action === "start" && resource.id === "app" ? exited(1, "no certificate") : null;
+  end(rig, n2);
+  rig.during(10 * MINUTE);
+  assertEquals(secondsUntil(rig, FROZEN, "stop app n1").includes(-1), false);
 });

@@ -1,6 +1,7 @@
 # shellcheck shell=sh
 # Prints the properties of the unit $0, and these:
 # - Survivor: a process that runs although the unit is down.
+# - PartRuns: a part that runs although the unit is down.
 # - PartPID: the main process of a wrapper's part.
 #
 # A wrapper fails if a wanted part has failed since the start, if the last one has ended or keeps
@@ -16,6 +17,14 @@ if is_orphaned; then
   is_orphaned && echo "Survivor=${pids##* }"
 fi
 own=$state
+if is_down && find_parts; then
+  for unit in $parts; do
+    read_state
+    stays_down && ! is_orphaned || echo "PartRuns=$unit"
+  done
+  unit=$0
+  [ -z "$parts" ] || read_state
+fi
 if is_wrapper && find_parts && [ -n "$wanted" ]; then
   settle
   own=$state

@@ -109,7 +109,7 @@ export function needsRestartForCheck(
 }
 
 /**
- * True if a restart has failed on every other node, and this instance still has its port. The cause
+ * True if a restart has hung on every other node, and this instance still has its port. The cause
  * may be shared, as stalled storage is, and would then take the last copy too.
  */
 function isLastCopy(id: ResourceId, node: ClusterNodeState, nodes: Nodes): boolean {
@@ -118,7 +118,9 @@ function isLastCopy(id: ResourceId, node: ClusterNodeState, nodes: Nodes): boole
   const others = nodes.filter((other) => other !== node && other.standing === "online")
     .flatMap(({ resources }) => resources?.[id] ?? []);
   return others.every(({ state }) => state !== "started") &&
-    others.some(({ lastFailure }) => ["start", "stop"].includes(lastFailure?.action ?? ""));
+    others.some(({ state, lastFailure: failure }) =>
+      state === "stopFailed" || (failure?.action === "start" && failure.meaning === "timed out")
+    );
 }
 
 /** The check of an address tests the services behind it, which its restart cannot cure. */
