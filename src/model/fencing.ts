@@ -145,6 +145,8 @@ export const FENCE_ORDER_SCHEMA = v.object({
   targetGeneration: GENERATION_SCHEMA,
   device: brandedNameSchema<FenceDeviceName>(),
   action: DEVICE_ACTION,
+  /** The action is the power-on that completes a reboot. */
+  endsReboot: v.optional(v.literal(true)),
   /** Why the node is fenced, as a clause that follows "because". */
   because: LENGTH_LIMITED_TEXT_SCHEMA,
 });

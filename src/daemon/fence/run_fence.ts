@@ -89,6 +89,9 @@ export class FenceOperationRunner {
     const traits = device.agent.kind === "fence"
       ? await this.#agents.traitsOf(device.agent.name, timeout * METADATA_SHARE)
       : null;
+    if (operation.endsReboot && traits?.actions?.includes("reboot") === false) {
+      return failedFenceOutcome("its agent cannot reboot, so what it has cut stays off");
+    }
     const key = `${device.name} ${operation.target}`;
     const call = (action: FenceAgentOperation["action"]): Promise<FenceAgentResult> => {
       if (action === "off") this.#switchedOff.set(key, bootNow());

@@ -103,7 +103,14 @@ export function newFenceDeviceCall(
 ): Call {
   const { timeout } = device;
   const { action, target } = task?.order ?? { action: "monitor" as const, target: null };
-  const operation: FenceAgentOperation = { id, device, action, target, timeout };
+  const operation: FenceAgentOperation = {
+    id,
+    device,
+    action,
+    target,
+    timeout,
+    ...task?.order.endsReboot && { endsReboot: true },
+  };
   return {
     operation,
     task,

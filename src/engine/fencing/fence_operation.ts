@@ -15,6 +15,8 @@ export interface FenceAgentOperation {
   /** The node to fence or query. Null if the call only monitors the fence device. */
   readonly target: NodeName | null;
   readonly timeout: Millis;
+  /** The action is the power-on that completes a reboot. */
+  readonly endsReboot?: true;
 }
 
 export type FenceExecutorEffect =

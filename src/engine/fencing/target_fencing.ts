@@ -299,6 +299,7 @@ export class NodeFencingProcedure {
         targetGeneration: begun.generation ?? 0,
         device: device.name,
         action: begun.verifying ? "status" : action,
+        ...action === "on" && round.action === "reboot" && { endsReboot: true },
         because: truncateWithEllipsis(this.#need.because, MAX_SENT_EXPLANATION_LENGTH),
       },
       device.timeout,

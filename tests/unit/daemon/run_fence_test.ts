@@ -281,9 +281,9 @@ esac`,
     (_, outcome) => end(outcome),
     (one) => problems.push(one),
   );
-  const retry = () => new Promise<FenceAgentResult>((resolve) => {
+  const retry = (more = {}) => new Promise<FenceAgentResult>((resolve) => {
     end = resolve;
-    runner.run({ ...fenceOperationFor(device, action as "reboot"), timeout: 3000 });
+    runner.run({ ...fenceOperationFor(device, action as "reboot"), timeout: 3000, ...more });
   });
   return { result: await retry(), problems, retry };
 }
@@ -333,8 +333,12 @@ Deno.test("a reboot stays one call if the agent or the node cannot split it", ()
 
 Deno.test("a path that an agent without reboot has cut stays cut", () =>
   inDirectory(async (dir, host) => {
-    await fenceByPower(dir, host, { xml: metadata([], ALL.filter((one) => one !== "reboot")) });
+    const xml = metadata([], ALL.filter((one) => one !== "reboot"));
+    const { retry } = await fenceByPower(dir, host, { xml });
+    await retry({ action: "on", endsReboot: true });
     assertEquals(await calls(dir), ["off"]);
+    await retry({ action: "on" });
+    assertEquals(await calls(dir), ["off", "on"]);
   }));
 
 Deno.test("the retry of a reboot powers on what the first attempt has powered off", () =>

@@ -77,7 +77,10 @@ Deno.test("the next fencing level is tried if a device of the current level fail
 Deno.test("a reboot through several fence devices succeeds once every device has cut the power, even if restoring the power fails", () => {
   const cluster = new FencingSimulation(
     [pdu1, pdu2],
-    ({ action }) => action === "on" ? fails("stuck") : done(),
+    ({ action, endsReboot }) => {
+      assertEquals(endsReboot === true, action === "on");
+      return action === "on" ? fails("stuck") : done();
+    },
   );
   cluster.needs = [need(n2)];
   cluster.run(2000);
