@@ -69,9 +69,12 @@ export async function findOrphans(
 const TABLES_IN_USE = "show open tables where In_use > 0 and " +
   "`Database` not in ('mysql', 'performance_schema', 'information_schema')";
 
+const quote = (text: string, mark: string): string =>
+  mark + text.replaceAll(mark, mark + mark) + mark;
+
 /**
  * Ends sessions. The server finishes a commit that has begun, and rolls any other statement back.
- * Returns false, and ends none, while a table is in use that cannot roll back, as with MyISAM.
+ * Returns false, and ends none, while a table that cannot roll back has a writer, as with MyISAM.
  */
 export async function endSessions(
   client: string,
@@ -80,14 +83,20 @@ export async function endSessions(
 ): Promise<boolean> {
   const ask = (sql: string): Promise<Answer> =>
     shell(`${client} --default-character-set=utf8 -NBe "$0"`, sql);
-  const tables = await ask(TABLES_IN_USE);
-  const queries = [...tables.output.replaceAll("'", "''").matchAll(/^(.+)\t(.+)\t\d+\t\d+$/gm)]
-    .map(([, schema, name]) =>
-      "select transactions from information_schema.tables join information_schema.engines " +
-      `using (engine) where table_schema = '${schema}' and table_name = '${name}';`
-    );
-  const engines = queries.length > 0 ? (await ask(queries.join(""))).output : "";
-  if (!tables.isGood || (engines.match(/^YES$/gm)?.length ?? 0) < queries.length) return false;
+  const inUse = await ask(TABLES_IN_USE);
+  const tables = [...inUse.output.matchAll(/^(.+)\t(.+)\t\d+\t\d+$/gm)]
+    .map(([, schema, name]) => [schema!, name!]);
+  const queries = tables.map((table) => {
+    const [schema, name] = table.map((one) => quote(one, "'"));
+    return "select max(transactions) from information_schema.tables join information_schema.engines " +
+      `using (engine) where table_schema = ${schema} and table_name = ${name};`;
+  });
+  const rollsBack = tables.length > 0 ? (await ask(queries.join(""))).output.split("\n") : [];
+  const locks = tables.filter((_, at) => rollsBack[at] !== "YES")
+    .map((table) => `${table.map((one) => quote(one, "`")).join(".")} read`);
+  // Only a writer refuses a read lock.
+  const lock = `set lock_wait_timeout = 1; lock tables ${locks.join()}`;
+  if (!inUse.isGood || (locks.length > 0 && !(await ask(lock)).isGood)) return false;
   await shell(`echo "$0" | ${client} --force`, ids.map((id) => `kill ${id};`).join("\n"));
   return true;
 }

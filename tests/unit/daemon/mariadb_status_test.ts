@@ -116,13 +116,13 @@ Deno.test(
       // The listing of the sessions is slower than the wait of the removal.
       const sessions =
         `case $* in *substring_index*) sleep 0.3; printf '%s\\t%s\\t${server.addr.port}\\t1\\n' 7 1 8 ${client.localAddr.port} ;;
-        *In_use*) printf 'shop\\tlegacy\\t1\\t0\\n' ;; *"'legacy'"*) echo $rollsBack ;;
+        *In_use*) printf 'shop\\tlegacy\\t1\\t0\\n' ;; *"lock tables"*) [ -n "$isRead" ] ;;
         --force) cat >>killed ;; *Orphans*) cat killed >>log ;; esac`;
       reply(outputOf({ Orphans: 1 }), sessions);
       await watch.noteRemoval(["192.0.2.1"]);
       await soon(() => watch.facts.mariadb?.isCommitting === true);
       await soon(() => /id in \(7\).*\n$/.test(log()));
-      reply(outputOf({ Orphans: 1 }), `rollsBack=YES; ${sessions}`);
+      reply(outputOf({ Orphans: 1 }), `isRead=yes; ${sessions}`);
       await soon(() => /id in \(7\).*\nkill 7;\n$/.test(log()));
       assertEquals(watch.facts.mariadb?.final, undefined);
       reply(outputOf({ Orphans: 0 }));
