@@ -126,7 +126,9 @@ export class VipInterfaceMonitor {
       watched.wasEverOn ||= isOn;
       this.#updateConnectivity(id, watched, isOn ? placed : [], interfaces, config);
       const found = placed.flatMap(({ vip, place }) =>
-        this.#routes.isPresent(vip.version, place) ?? []
+        bringsDefaultRoute(vips, vip.version)
+          ? []
+          : this.#routes.isPresent(vip.version, place) ?? []
       );
       if (found.length > 0) routes.push({ resource: id, isPresent: found.includes(true) });
     }
@@ -270,3 +272,11 @@ class Debounced<Value> {
     clearTimeout(this.#timer);
   }
 }
+
+const bringsDefaultRoute = (
+  vips: readonly VipParams[],
+  version: 4 | 6,
+): boolean =>
+  vips.some(({ routes }) =>
+    routes.some((one) => one.prefix === 0 && one.table === null && one.version === version)
+  );

@@ -1,6 +1,7 @@
 /** Tests the stand-in for a silent host by the kernels' addresses and by open connections. */
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { type DemoLab, type LabNode, sleepMillis } from "../../../src/cli/demo/lab/mod.ts";
+import { unlessGone } from "../../support/lab/booted_host.ts";
 import { eventually } from "../../support/eventually.ts";
 import { awaitClean, hb, macOf, needs, resolveAgain, startCluster } from "./drain_site.ts";
 import {
@@ -28,11 +29,11 @@ async function start(lab: DemoLab, deadtime = DEADTIME, keys = "") {
 /** Stops the processes and silences the kernel, as a hypervisor does. */
 async function pause(node: LabNode) {
   const pids = node.processes();
-  for (const pid of pids) Deno.kill(pid, "SIGSTOP");
+  for (const pid of pids) unlessGone(() => Deno.kill(pid, "SIGSTOP"));
   await node.disconnectSilently();
   return async () => {
     await node.reconnectSilently();
-    for (const pid of pids) Deno.kill(pid, "SIGCONT");
+    for (const pid of pids) unlessGone(() => Deno.kill(pid, "SIGCONT"));
   };
 }
 
