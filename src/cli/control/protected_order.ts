@@ -16,6 +16,7 @@ import {
   findLosses,
   hasFailedStop,
   isAdministrator,
+  isInPlace,
   isStarting,
   type Loss,
   type Working,
@@ -65,9 +66,10 @@ class Verdict {
     progress: ControlRequestProgress,
     document: StatusDocument,
   ): Promise<ControlRequestProgress> {
+    // `hb online` has not caused a failure while it has left everything in place.
+    const isHarmless = undo && hasSequel && isInPlace(this.working, document);
     const [loss] = this.losses = findLosses(this.working, document)
-      // An order that has left a service in place has not made its check fail.
-      .filter(({ failsOn, service }) => undo === undefined || failsOn !== service.node);
+      .filter(({ failsOn, service }) => !isHarmless || failsOn !== service.node);
     const isBroken = loss?.state === "broken";
     const ids = this.losses.map(({ service }) => service.id);
     this.isFinal = (isBroken || !isStarting(ids, document)) && !hasFailedStop(ids, document);

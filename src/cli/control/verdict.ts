@@ -75,6 +75,11 @@ export function workingIn(document: StatusDocument): readonly Working[] {
   );
 }
 
+export function isInPlace(working: readonly Working[], document: StatusDocument): boolean {
+  const index = indexOf(document);
+  return working.every(({ id, node }) => reportOn(node, id, index)?.state === "started");
+}
+
 const SEVERITY: readonly Loss["state"][] = ["down", "broken", "unhealthy", "changing", "untested"];
 
 /** Returns the losses, the gravest first. Without quorum, the status proves none. */

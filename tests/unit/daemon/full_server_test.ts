@@ -30,7 +30,7 @@ testInOwnProcess(
   { sanitizeOps: false },
 );
 
-Deno.test("a server that answers 503 serves only if it sends more than answers", async () => {
+Deno.test("a server that answers 503 serves only while a download or upload runs", async () => {
   using listener = Deno.listen({ hostname: "127.0.0.1", port: 0 });
   using client = await Deno.connect({ hostname: "127.0.0.1", port: listener.addr.port });
   using served = await listener.accept();
@@ -46,4 +46,5 @@ Deno.test("a server that answers 503 serves only if it sends more than answers",
   const [request, response] = [[client, served], [served, client]];
   for (let n = 0; n < 3; n++) assertEquals(await servesAfter(request, response), false);
   assertEquals(await servesAfter(response), true);
+  await eventually(() => servesAfter(request));
 });

@@ -8,7 +8,7 @@ export interface Progress {
   readonly reading: Reading;
   /** The service has sent data to an existing client, or keeps receiving an upload. */
   readonly serves: boolean;
-  /** It has sent data that answers no new request, so the data is no mere rejection. */
+  /** Data flows in one direction only, so it is no mere rejection of new requests. */
   readonly streams: boolean;
   readonly reads: boolean;
   /** It has taken a request on a new connection. */
@@ -45,7 +45,7 @@ export function progressOf(
     reads ||= hasRead;
     const isUpload = hasRead && old.receivedAgo < Math.min(old.sentAgo, lasted);
     serves ||= age >= SETTLED && (now.written > old.written || isUpload);
-    streams ||= age >= SETTLED && now.written > old.written && !hasRead;
+    streams ||= age >= SETTLED && (now.written > old.written ? !hasRead : isUpload);
   }
   const hasClients = reading.values().some((one) => one.written > 0 && !one.isHalfClosed);
   const isAwaited = 2 * unanswered > reading.size;

@@ -102,12 +102,19 @@ Deno.test("a failed stop lasts while a part of the unit runs", () => {
   assertEquals(rig.during(10_000), ["start app n2"]);
 });
 
-Deno.test("a frozen last copy is restarted if the other's start has failed at once", () => {
-  const rig = pair([...APP, "stateless = true"]);
-  rig.during(20_000);
-  rig.agent = (node, { action, resource }) =>
-    node === n2 && action === "start" && resource.id === "app" ? exited(1, "no certificate") : null;
-  end(rig, n2);
-  rig.during(10 * MINUTE);
-  assertEquals(secondsUntil(rig, FROZEN, "stop app n1").includes(-1), false);
+Deno.test("a frozen last copy is restarted only if the other's start has failed at once", () => {
+  for (const took of [50, 20_000]) {
+    const rig = pair([
+      ...APP,
+      "stateless = true",
+      'operation = [{ name = "start", timeout = "1m" }]',
+    ]);
+    rig.during(20_000);
+    rig.host(n2).duration = ({ action }) => action === "start" ? took : 10;
+    rig.agent = (node, { action, resource }) =>
+      node === n2 && action === "start" && resource.id === "app" ? exited(1, "failed") : null;
+    end(rig, n2);
+    rig.during(10 * MINUTE);
+    assertEquals(secondsUntil(rig, FROZEN, "stop app n1").includes(-1), took > 50);
+  }
 });

@@ -133,3 +133,20 @@ Deno.test("hb online fails if its failback's start does, and a refusal suggests 
   });
   assertMatch(await hb(pinned, n1, "standby"), /^\[1\].*hb stop web/);
 });
+
+Deno.test("a standby fails if it breaks a service that stays on another node", async () => {
+  const app = [
+    'agent = "ocf:heartbeat:Dummy"',
+    'check = { http = "http://127.0.0.1/", interval = "500ms" }',
+  ];
+  const rig = new ServiceRig({
+    nodes: 2,
+    groups: ["data: db prefer n1", "web: app prefer n2"],
+    resource: { app },
+    more: ['[[order]]\nfirst = "data"\nthen = "web"'],
+  }).boot();
+  rig.during(20_000);
+  const denied = { verdict: "failed", cause: "status", detail: "HTTP status 500" } as const;
+  rig.check = () => rig.runsOn(n1).includes("db") ? null : denied;
+  assertMatch(await hb(rig, n1, "standby n1"), /^\[1\]/);
+});
