@@ -2,12 +2,7 @@
  * Looks up the RESOURCE argument of a command in the cluster status, and queries its state. The
  * argument may name a resource, group, clone or cloned resource.
  */
-import {
-  isUnitFullyActiveOnNode,
-  type NodeName,
-  stripInstanceSuffix,
-  type UnitName,
-} from "../model/mod.ts";
+import { isUnitFullyActiveOnNode, type NodeName, stripInstanceSuffix } from "../model/mod.ts";
 import type { ResourceView, UnitView } from "../engine/node/mod.ts";
 import {
   failedStopWarningText,
@@ -117,33 +112,6 @@ export function explainWhyUnmanaged(
 export function formatResourceListSuffix({ name, resources }: ResourceOperand): string {
   const ids = [...new Set(resources.map(({ id }) => stripInstanceSuffix(id)))];
   return ids.length === 1 && ids[0] === name ? "" : ` (${ids.join(", ")})`;
-}
-
-/**
- * Returns the resources, groups and clones that stopped running between the statuses `before` and
- * `after`, and cannot start again. The one that the command names is excluded.
- */
-export function otherNewlyStoppedUnits(
-  { unit }: ResourceOperand,
-  before: StatusDocument,
-  after: StatusDocument,
-): readonly UnitName[] {
-  const running = (document: StatusDocument) =>
-    new Set(
-      document.snapshot.units.filter((one) =>
-        nodesRunningResourceOperand(
-          { name: one.name, unit: one, resources: one.resources },
-          document,
-        )
-          .length > 0
-      ).map(({ name }) => name),
-    );
-  const [then, now] = [running(before), running(after)];
-  return after.snapshot.units.filter(({ lacks, blocked }) => lacks !== null || blocked !== null)
-    .map(({ name }) => name).filter((name) =>
-      name !== unit.name && !unit.statelessClones?.includes(name) && then.has(name) &&
-      !now.has(name)
-    );
 }
 
 /** The warning about a disk of these resources that a stop has failed to free. */

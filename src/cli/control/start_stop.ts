@@ -14,7 +14,9 @@ import { awaitSamples, progressInPlace } from "./database_restart.ts";
 import { restartRequestsIn } from "./restart_requests.ts";
 import { carryOut, type ProtectedOrder } from "./protected_order.ts";
 import { isAdministrator, workingIn } from "./verdict.ts";
-import type { Command } from "../command.ts";
+import type { Command, ParsedArgs } from "../command.ts";
+import { fetchPlannerClusterState } from "../daemon_client.ts";
+import type { CliIo } from "../io.ts";
 import {
   AWAIT_REQUEST_CLI_OPTIONS,
   buildResourceControlRequest,
@@ -32,7 +34,6 @@ import {
   findBusyDisk,
   formatResourceListSuffix,
   nodesRunningResourceOperand,
-  otherNewlyStoppedUnits,
   resolveResourceOperand,
   type ResourceOperand,
 } from "../target.ts";
@@ -41,17 +42,38 @@ export const stopCommand: Command = {
   name: "stop",
   operands: "RESOURCE",
   summary: "Stop a resource, group or clone, and keep it stopped",
-  details: "hb also stops the resources that depend on it. The resource stays stopped across\n" +
-    "restarts and node failures until you run hb start.",
+  details:
+    "hb also stops the resources that depend on it, such as the later members of its group.\n" +
+    "On a terminal, it names them and asks first. The resource stays stopped across restarts and\n" +
+    "node failures until you run hb start.",
   examples: [{ args: "web", purpose: "Stop all members of the group web" }],
-  options: AWAIT_REQUEST_CLI_OPTIONS,
-  run: statusDependentCommand(({ operands: [name = ""] }, before) => ({
-    ...buildResourceControlRequest(name, "stop"),
-    asked: `stop requested for ${name}`,
-    affects: [name],
-    judge: (document) => judgeStop(name, before, document),
-  })),
+  options: [{ name: "yes", help: "Do not ask for confirmation" }, ...AWAIT_REQUEST_CLI_OPTIONS],
+  run: statusDependentCommand(async (given, before, io) => {
+    const [name = ""] = given.operands;
+    const others = await dependentsOf(resolveResourceOperand(name, before), given, io);
+    const asks = others.length > 0 && isAdministrator(io) && !given.flags.has("yes");
+    if (asks && io.confirm(`Stop ${name}, and with it ${others.join(", ")}?`) === false) {
+      io.printError("Nothing was changed");
+      return ExitCode.couldNot;
+    }
+    return {
+      ...buildResourceControlRequest(name, "stop"),
+      asked: `stop requested for ${name}`,
+      affects: [name],
+      judge: (document) => judgeStop(name, others, document),
+    };
+  }),
 };
+
+async function dependentsOf(
+  target: ResourceOperand | null,
+  given: ParsedArgs,
+  io: CliIo,
+): Promise<readonly string[]> {
+  const state = target && await fetchPlannerClusterState(given, io);
+  if (!target || !state?.ok || state.value === null) return [];
+  return (await import("./dependents.ts")).findDependents(target, state.value);
+}
 
 export const startCommand: Command = {
   name: "start",
@@ -152,7 +174,7 @@ export const hasTargetRoleStopped = ({ unit, resources }: ResourceOperand): bool
 
 function judgeStop(
   name: string,
-  before: StatusDocument,
+  others: readonly string[],
   document: StatusDocument,
 ): ControlRequestProgress {
   const target = resolveResourceOperand(name, document);
@@ -162,7 +184,10 @@ function judgeStop(
   if (places.length === 0) {
     const busy = findBusyDisk(target.resources, document);
     if (busy !== undefined) return { kind: "failed", text: busy };
-    const besides = otherNewlyStoppedUnits(target, before, document);
+    const besides = others.filter((id) => {
+      const other = resolveResourceOperand(id, document);
+      return other !== null && nodesRunningResourceOperand(other, document).length === 0;
+    });
     return progressIfResourceStateUnknown(target.resources, document) ?? {
       kind: "done",
       text: `${name} is stopped${formatResourceListSuffix(target)}`,

@@ -11,7 +11,7 @@ export type * from "./problem.ts";
 export * from "./rule.ts";
 export * from "./score_text.ts";
 export { promotionPartsOf } from "./scores.ts";
-export { solve, solveInStages } from "./solve.ts";
+export { finished, solve, solveInStages } from "./solve.ts";
 export type { Copy, Deferral, Schedule, ScorePart, Service, Step, Verdict } from "./terms.ts";
 export * from "./transition_plan.ts";
 export { parseScoreText } from "./score_text.ts";

@@ -62,28 +62,10 @@ const idle = statusDocumentOf({
 
 Deno.test("hb stop waits until all members of the group have stopped", async () => {
   const { code, printed, requests } = await order("stop web", {
-    documents: [running, running, stopping, stopped],
+    documents: [running, running, running, stopping, stopped],
   });
   assertEquals([code, printed], [0, ["web is stopped (vip, nginx) after 0.1 s"]]);
   assertEquals(requests, [{ kind: "target", name: "web", role: "stopped" }]);
-});
-
-Deno.test("hb stop lists the resources that stopped as a result, but none that is moving", async () => {
-  const single = (name: string, state: "started" | "stopped", lacks: string | null = null) =>
-    unitViewOf([resourceViewOf(name, `lsb:${name}`, [reportOnNode(n1, state)])], {
-      name: name as UnitView["name"],
-      isGroup: false,
-      lacks,
-    });
-  const beside = (document: StatusDocument, ...more: UnitView[]) =>
-    statusDocumentOf({ units: [...document.snapshot.units, ...more] });
-  const { printed } = await order("stop web", {
-    documents: [
-      beside(running, single("app", "started"), single("moving", "started")),
-      beside(stopped, single("app", "stopped", "web"), single("moving", "stopped")),
-    ],
-  });
-  assertEquals(printed, ["web is stopped (vip, nginx) after 0 ms; also stopped: app"]);
 });
 
 Deno.test("hb stop reports a failed stop immediately", async () => {

@@ -150,3 +150,19 @@ Deno.test("a standby fails if it breaks a service that stays on another node", a
   rig.check = () => rig.runsOn(n1).includes("db") ? null : denied;
   assertMatch(await hb(rig, n1, "standby n1"), /^\[1\]/);
 });
+
+Deno.test("hb stop names what else would stop, and asks on a terminal", async () => {
+  const rig = new ServiceRig({
+    nodes: 2,
+    groups: ["web: disk shop blog prefer n1", "jobs: mailer", "other: cache"],
+    more: ['[[order]]\nfirst = "web"\nthen = "jobs"'],
+  }).boot();
+  const questions: string[] = [];
+  const decline = { confirm: (question: string) => questions.push(question) < 0 };
+  assertMatch(await hb(rig, n1, "stop shop", decline), /^\[1\] Nothing was changed/);
+  assertEquals(rig.during(5000), []);
+  assertMatch(await hb(rig, n1, "stop other", decline), /^\[0\] other is stopped[^;]*$/);
+  assertMatch(await hb(rig, n1, "stop shop --yes", decline), /^\[0\].*also stopped: blog, mailer$/);
+  assertEquals(questions, ["Stop shop, and with it blog, mailer?"]);
+  assertEquals(["disk", "blog", "mailer"].map((id) => rig.nodesRunning(id)), [[n1], [], []]);
+});
