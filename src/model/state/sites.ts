@@ -61,6 +61,8 @@ const SITE_ANSWER = v.object({
   isForeign: v.optional(v.literal(true)),
   /** The answer has changed, and has yet to repeat. */
   isNew: v.optional(v.literal(true)),
+  /** The answer is new, and the site worked before. */
+  worked: v.optional(v.literal(true)),
 });
 export interface SiteAnswer extends Infer<typeof SITE_ANSWER> {}
 

@@ -153,7 +153,10 @@ export class SiteWatch {
     const isSame = seen && last?.answer && areEqualAnswers(seen, last.answer);
     const isFirst = last === undefined && seen?.fault === undefined;
     const count = isSame ? last.count + 1 : isFirst ? REPETITIONS : 1;
-    const answer: SiteAnswer | null = seen && count < REPETITIONS ? { ...seen, isNew: true } : seen;
+    const worked = last?.answer?.isNew ? last.answer.worked : last?.answer && !last.answer.fault;
+    const answer: SiteAnswer | null = seen && count < REPETITIONS
+      ? { ...seen, isNew: true, ...worked && { worked } }
+      : seen;
     // If the lists have changed meanwhile, this is the old map, and the answer is dropped.
     history.set(key, { answer, count, at, duration: at - start });
     if (JSON.stringify(answer) !== JSON.stringify(last?.answer ?? null)) {

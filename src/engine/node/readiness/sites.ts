@@ -99,11 +99,11 @@ const areStateless = (services: readonly ResourceConfig[]): boolean =>
   services.length > 0 && services.every(({ stateless }) => stateless);
 
 /** Where an address runs, its own check tests the page, and loopback may have another site. */
-export const withoutCheckedPage = (list: SiteAnswers, resources: Resources): SiteAnswers =>
-  list.answers.some(([site, answer]) => site === CHECKED_PAGE && answer?.fault) &&
-    resources[list.resource]?.state !== "stopped"
-    ? { ...list, answers: [] }
-    : list;
+export function withoutCheckedPage(list: SiteAnswers, resources: Resources): SiteAnswers {
+  const [, answer] = list.answers.find(([site]) => site === CHECKED_PAGE) ?? [];
+  if (!answer?.fault || resources[list.resource]?.state === "stopped") return list;
+  return { ...list, answers: answer.worked ? [[CHECKED_PAGE, { isNew: true, worked: true }]] : [] };
+}
 
 type Answers = ReadonlyMap<string, SiteAnswer | null>;
 
@@ -153,11 +153,16 @@ export const findFailingSites = (
     const worse = list.answers.flatMap(([site, answer]) => {
       if (answer?.text === undefined) return [];
       // A default server's answer is no model for a site that only this node has.
-      const [better] = peers.find(([, answers]) => {
-        const other = answers.get(site);
-        return other && !other.isNew && !other.isForeign && isWorseAnswer(answer, other);
-      }) ?? [];
-      return better === undefined ? [] : { text: answer.text, better, isNew: answer.isNew };
+      const find = (test: (other: SiteAnswer) => unknown): NodeName | undefined =>
+        peers.find(([, answers]) => {
+          const other = answers.get(site);
+          return other && other !== answer && !other.isForeign && test(other);
+        })?.[0];
+      const proven = find((other) => !other.isNew && isWorseAnswer(answer, other));
+      // One bad answer on a working node must not hide the difference.
+      const better = proven ?? find(({ worked }) => worked && answer.fault && !answer.isNew);
+      const isNew = answer.isNew || proven === undefined;
+      return better === undefined ? [] : { text: answer.text, better, isNew };
     });
     const proven = worse.filter(({ isNew }) => !isNew);
     const [first = worse[0]] = proven;

@@ -253,3 +253,18 @@ Deno.test("a rate limit delays a repeated command by seconds, and refuses none",
   await pair.sweep();
   assertMatch(await hb(pair.rig, n1, "standby --timeout 1s"), /^\[0\]/);
 });
+
+Deno.test("one bad answer on the working node does not admit a move to the broken one", async () => {
+  for (const count of [0, 3]) {
+    const pair = new Pair(count);
+    pair.answers = on(n2, BROKEN);
+    await pair.run(20);
+    pair.answers = on(n2, BROKEN, BROKEN);
+    await pair.sweep();
+    pair.answers = on(n2, BROKEN);
+    assertMatch(await hb(pair.rig, n1, "move blog n2 --timeout 2s"), /^\[1\]/);
+    await pair.run(3);
+    assertMatch(await hb(pair.rig, n1, "move blog n2 --timeout 2s"), /^\[1\]/);
+    assertEquals(pair.rig.holders, "n1 n1");
+  }
+});
