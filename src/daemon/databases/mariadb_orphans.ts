@@ -69,12 +69,14 @@ export async function findOrphans(
 const TABLES_IN_USE = "show open tables where In_use > 0 and " +
   "`Database` not in ('mysql', 'performance_schema', 'information_schema')";
 
+const UNKNOWN_SESSION = "ERROR 1094 ";
+
 const quote = (text: string, mark: string): string =>
   mark + text.replaceAll(mark, mark + mark) + mark;
 
 /**
  * Ends sessions. The server finishes a commit that has begun, and rolls any other statement back.
- * Returns false, and ends none, while a table that cannot roll back has a writer, as with MyISAM.
+ * Returns false, and ends no more, while a table that cannot roll back has a writer, as with MyISAM.
  */
 export async function endSessions(
   client: string,
@@ -91,12 +93,18 @@ export async function endSessions(
     return "select max(transactions) from information_schema.tables join information_schema.engines " +
       `using (engine) where table_schema = ${schema} and table_name = ${name};`;
   });
-  const rollsBack = tables.length > 0 ? (await ask(queries.join(""))).output.split("\n") : [];
-  const locks = tables.filter((_, at) => rollsBack[at] !== "YES")
+  const rollsBack = tables.length > 0
+    ? (await ask(queries.join(""))).output.match(/^(YES|NO|NULL)$/gm)
+    : [];
+  const locks = tables.filter((_, at) => rollsBack?.[at] !== "YES")
     .map((table) => `${table.map((one) => quote(one, "`")).join(".")} read`);
-  // Only a writer refuses a read lock.
-  const lock = `set lock_wait_timeout = 1; lock tables ${locks.join()}`;
-  if (!inUse.isGood || (locks.length > 0 && !(await ask(lock)).isGood)) return false;
-  await shell(`echo "$0" | ${client} --force`, ids.map((id) => `kill ${id};`).join("\n"));
+  if (!inUse.isGood) return false;
+  const kills = ids.map((id) => `kill ${id};`);
+  if (locks.length === 0) await shell(`echo "$0" | ${client} --force`, kills.join("\n"));
+  // Only a writer refuses a read lock, and none can begin while it is held.
+  for (const kill of locks.length === 0 ? [] : kills) {
+    const answer = await ask(`set lock_wait_timeout = 0; lock tables ${locks.join()}; ${kill}`);
+    if (!answer.isGood && !answer.output.includes(UNKNOWN_SESSION)) return false;
+  }
   return true;
 }

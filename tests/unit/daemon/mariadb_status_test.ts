@@ -116,7 +116,7 @@ Deno.test(
       // The listing of the sessions is slower than the wait of the removal.
       const sessions =
         `case $* in *substring_index*) sleep 0.3; printf '%s\\t%s\\t${server.addr.port}\\t1\\n' 7 1 8 ${client.localAddr.port} ;;
-        *In_use*) printf 'shop\\tlegacy\\t1\\t0\\n' ;; *"lock tables"*) [ -n "$isRead" ] ;;
+        *In_use*) printf 'shop\\tlegacy\\t1\\t0\\n' ;; *"lock tables"*) [ -n "$isRead" ] && echo "\${3##*; }" >>killed ;;
         --force) cat >>killed ;; *Orphans*) cat killed >>log ;; esac`;
       reply(outputOf({ Orphans: 1 }), sessions);
       await watch.noteRemoval(["192.0.2.1"]);
