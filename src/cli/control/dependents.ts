@@ -1,5 +1,10 @@
 /** Predicts which other resources a stop takes down. */
-import { type ClusterState, stripInstanceSuffix, unitsOf } from "../../model/mod.ts";
+import {
+  type ClusterState,
+  partsSelectedBy,
+  stripInstanceSuffix,
+  unitsOf,
+} from "../../model/mod.ts";
 import { finished, projectInStages, providersOf, servicesIn } from "../../engine/scheduler/mod.ts";
 import type { ResourceOperand } from "../target.ts";
 
@@ -8,7 +13,8 @@ export function findDependents(
   state: ClusterState,
 ): readonly string[] {
   const { wishes } = state;
-  const targetRoles = { ...wishes.targetRoles, [name]: "stopped" as const };
+  const targetRoles = { ...wishes.targetRoles };
+  for (const part of partsSelectedBy(state.config, name)) targetRoles[part.name] = "stopped";
   const [without, after] = [state, { ...state, wishes: { ...wishes, targetRoles } }]
     .map((one) => finished(projectInStages(one)).outcome) as [ClusterState, ClusterState];
   const lost = servicesIn(unitsOf(state.config), state).filter((one) =>

@@ -166,3 +166,8 @@ Deno.test("hb stop names what else would stop, and asks on a terminal", async ()
   assertEquals(questions, ["Stop shop, and with it blog, mailer?"]);
   assertEquals(["disk", "blog", "mailer"].map((id) => rig.nodesRunning(id)), [[n1], [], []]);
 });
+
+Deno.test("hb stop names a second site that uses the group's server", async () => {
+  const rig = new SitesRig().settled();
+  assertMatch(await hb(rig, n1, "stop web"), /also stopped: vip2, vip6/);
+});
