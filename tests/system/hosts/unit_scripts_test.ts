@@ -31,6 +31,7 @@ const SERVICES: Readonly<Record<string, string>> = {
   skipped: `${FORKS}\n[Unit]\nConditionPathExists=/opt/missing`,
   oneshot: "Type=oneshot\nRemainAfterExit=yes\nExecStart=/bin/true",
   forks: FORKS,
+  hangs: "Type=notify\nTimeoutStartSec=200ms\nExecStart=/bin/sleep 999",
   limited:
     "Type=oneshot\nExecStart=/bin/false\n[Unit]\nStartLimitBurst=2\nStartLimitIntervalSec=1h",
   plain: "ExecStart=/bin/sleep 999",
@@ -135,6 +136,7 @@ async function checkUnits(t: Deno.TestContext, host: BootedHost): Promise<void> 
     assertMatch(await expect("skipped", "start", "failed"), /condition/);
     assertMatch(await expect("outer", "start", "failed"), /guard has skipped its part guarded/);
     await expect("absent", "start", "failed");
+    assertEquals((await runAction(host, "hangs", "start")).text, "timed out");
     await expect("oneshot", "start", "done");
     for (const unit of ["missing", "absent", "oneshot"]) await expect(unit, "stop", "done");
   });

@@ -75,6 +75,12 @@ function judge(agent: AgentRef, action: AgentAction, outcome: RawAgentRunResult)
     case "notSpawned":
       return notSpawned(action, outcome);
     case "exited":
+      if (
+        agent.class === "systemd" && action === "start" &&
+        /^Result=timeout$/m.test(outcome.output) && outcome.status !== 0
+      ) {
+        return { ...judgeChange(action, outcome.status, outcome.output), text: "timed out" };
+      }
       return isProbeOrMonitor(action)
         ? judgeCheck(agent, action, outcome.status, outcome.output)
         : judgeChange(action, outcome.status, outcome.output);

@@ -102,19 +102,22 @@ Deno.test("a failed stop lasts while a part of the unit runs", () => {
   assertEquals(rig.during(10_000), ["start app n2"]);
 });
 
-Deno.test("a frozen last copy is restarted only if the other's start has failed at once", () => {
-  for (const took of [50, 20_000]) {
-    const rig = pair([
-      ...APP,
-      "stateless = true",
-      'operation = [{ name = "start", timeout = "1m" }]',
-    ]);
+Deno.test("a frozen last copy is restarted unless the other's start has timed out", () => {
+  for (const result of ["exit-code", "timeout"]) {
+    const rig = pair(['agent = "systemd:app"', CHECK, "stateless = true"]);
+    let isBroken = false;
+    rig.agent = (node, { action, resource: { id } }) => {
+      if (id !== "app" || action === "stop") return null;
+      if (action === "start") {
+        return isBroken && node === n2 ? exited(1, `Result=${result}\n`) : null;
+      }
+      const state = rig.runsOn(node).includes(id) ? "active\nSubState=running" : "inactive";
+      return exited(0, `LoadState=loaded\nActiveState=${state}\n`);
+    };
     rig.during(20_000);
-    rig.host(n2).duration = ({ action }) => action === "start" ? took : 10;
-    rig.agent = (node, { action, resource }) =>
-      node === n2 && action === "start" && resource.id === "app" ? exited(1, "failed") : null;
+    isBroken = true;
     end(rig, n2);
     rig.during(10 * MINUTE);
-    assertEquals(secondsUntil(rig, FROZEN, "stop app n1").includes(-1), took > 50);
+    assertEquals(secondsUntil(rig, FROZEN, "stop app n1").includes(-1), result === "timeout");
   }
 });

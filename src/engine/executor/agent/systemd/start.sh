@@ -87,6 +87,7 @@ fi
 run_job $job || {
   hit_start_limit && printf '%s\n' \
     "systemd's start limit (StartLimitBurst) refused the start; run: systemctl reset-failed $0"
+  [ "$Result" != timeout ] || printf '%s\n' Result=timeout "systemd's start timeout has expired"
   exit "$status"
 }
 # systemd has waited for the notification. After an unmet condition, the unit has no processes.

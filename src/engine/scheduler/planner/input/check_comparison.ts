@@ -108,9 +108,6 @@ export function needsRestartForCheck(
   return areAllFailing && first === node;
 }
 
-/** The timeout of a start may be systemd's, which hb sees as an ordinary failure. */
-const HUNG_START = 5000;
-
 /**
  * True if a restart has hung on every other node, and this instance still has its port. The cause
  * may be shared, as stalled storage is, and would then take the last copy too.
@@ -122,7 +119,7 @@ function isLastCopy(id: ResourceId, node: ClusterNodeState, nodes: Nodes): boole
     .flatMap(({ resources }) => resources?.[id] ?? []);
   return others.every(({ state }) => state !== "started") &&
     others.some(({ state, lastFailure: failure }) =>
-      state === "stopFailed" || (failure?.action === "start" && failure.took >= HUNG_START)
+      state === "stopFailed" || (failure?.action === "start" && failure.meaning === "timed out")
     );
 }
 
