@@ -15,11 +15,16 @@ export function findDependents(
   const { wishes } = state;
   const targetRoles = { ...wishes.targetRoles };
   for (const part of partsSelectedBy(state.config, name)) targetRoles[part.name] = "stopped";
-  const [without, after] = [state, { ...state, wishes: { ...wishes, targetRoles } }]
-    .map((one) => finished(projectInStages(one)).outcome) as [ClusterState, ClusterState];
-  const lost = servicesIn(unitsOf(state.config), state).filter((one) =>
-    providersOf(one, without).length > 0 && providersOf(one, after).length === 0
-  );
   const own = new Set(resources.map(({ id }) => stripInstanceSuffix(id)));
-  return [...new Set(lost.map(({ id }) => stripInstanceSuffix(id))).difference(own)];
+  const after = outcomeOf({ ...state, wishes: { ...wishes, targetRoles } });
+  const lost = servicesIn(unitsOf(state.config), state).filter((one) =>
+    !own.has(stripInstanceSuffix(one.id)) && providersOf(one, after).length === 0
+  );
+  if (lost.length === 0) return [];
+  // Some may be about to stop anyway.
+  const without = outcomeOf(state);
+  const dependents = lost.filter((one) => providersOf(one, without).length > 0);
+  return [...new Set(dependents.map(({ id }) => stripInstanceSuffix(id)))];
 }
+
+const outcomeOf = (state: ClusterState): ClusterState => finished(projectInStages(state)).outcome;

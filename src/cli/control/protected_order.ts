@@ -103,13 +103,17 @@ class Verdict {
   }
 }
 
+/** True if the command must leave every service working. */
+export const isProtected = (given: ParsedArgs, io: CliIo): boolean =>
+  !given.flags.has("force") && isAdministrator(io);
+
 export async function carryOut(
   order: ProtectedOrder,
   before: StatusDocument,
   given: ParsedArgs,
   io: CliIo,
 ): Promise<ExitCode> {
-  if (given.flags.has("force") || !isAdministrator(io)) {
+  if (!isProtected(given, io)) {
     return await sendControlRequestAndAwaitEffect(order, given, io);
   }
   const verdict = new Verdict(before, given, io);

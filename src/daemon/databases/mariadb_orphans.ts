@@ -86,6 +86,7 @@ export async function endSessions(
   const ask = (sql: string): Promise<Answer> =>
     shell(`${client} --default-character-set=utf8 -NBe "$0"`, sql);
   const inUse = await ask(TABLES_IN_USE);
+  if (!inUse.isGood) return false;
   const tables = [...inUse.output.matchAll(/^(.+)\t(.+)\t\d+\t\d+$/gm)]
     .map(([, schema, name]) => [schema!, name!]);
   const queries = tables.map((table) => {
@@ -98,11 +99,13 @@ export async function endSessions(
     : [];
   const locks = tables.filter((_, at) => rollsBack?.[at] !== "YES")
     .map((table) => `${table.map((one) => quote(one, "`")).join(".")} read`);
-  if (!inUse.isGood) return false;
   const kills = ids.map((id) => `kill ${id};`);
-  if (locks.length === 0) await shell(`echo "$0" | ${client} --force`, kills.join("\n"));
+  if (locks.length === 0) {
+    await shell(`echo "$0" | ${client} --force`, kills.join("\n"));
+    return true;
+  }
   // Only a writer refuses a read lock, and none can begin while it is held.
-  for (const kill of locks.length === 0 ? [] : kills) {
+  for (const kill of kills) {
     const answer = await ask(`set lock_wait_timeout = 0; lock tables ${locks.join()}; ${kill}`);
     if (!answer.isGood && !answer.output.includes(UNKNOWN_SESSION)) return false;
   }

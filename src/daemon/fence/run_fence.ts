@@ -65,14 +65,23 @@ export class FenceOperationRunner {
     ended.then((outcome) => this.finished(operation.id, outcome, millisBetween(start, bootNow())));
   }
 
-  async #monitor(operation: FenceAgentOperation): Promise<FenceAgentResult> {
+  /** Lists the call in `running` until it ends, so that a fencing action can cancel it. */
+  async #runCancellable(
+    operation: FenceAgentOperation,
+    running: Map<FenceDeviceName, Cancellable>,
+  ): Promise<{ readonly outcome: FenceAgentResult; readonly isCancelled: boolean }> {
     const { name } = operation.device;
     const controller = new AbortController();
     const ended = runFenceOperation(operation, this.host, this.#agents, controller.signal);
-    this.#monitors.set(name, { controller, ended });
+    running.set(name, { controller, ended });
     const outcome = await ended;
-    if (this.#monitors.get(name)?.controller === controller) this.#monitors.delete(name);
-    return controller.signal.aborted
+    if (running.get(name)?.controller === controller) running.delete(name);
+    return { outcome, isCancelled: controller.signal.aborted };
+  }
+
+  async #monitor(operation: FenceAgentOperation): Promise<FenceAgentResult> {
+    const { outcome, isCancelled } = await this.#runCancellable(operation, this.#monitors);
+    return isCancelled
       ? failedFenceOutcome("monitor cancelled because the device is needed to fence a node")
       : outcome;
   }
@@ -113,12 +122,7 @@ export class FenceOperationRunner {
 
   async #powerOn(operation: FenceAgentOperation): Promise<void> {
     const { device: { name }, target } = operation;
-    const controller = new AbortController();
-    const on = { ...operation, action: "on" } as const;
-    const ended = runFenceOperation(on, this.host, this.#agents, controller.signal);
-    this.#powerOns.set(name, { controller, ended });
-    const outcome = await ended;
-    if (this.#powerOns.get(name)?.controller === controller) this.#powerOns.delete(name);
+    const { outcome } = await this.#runCancellable({ ...operation, action: "on" }, this.#powerOns);
     if (outcome.kind !== "failed") return;
     this.onProblem(
       `Power-on failed: ${name} has fenced ${target}, but cannot power it on again: ` +
