@@ -85,7 +85,7 @@ export async function planBackend(
   const id = resourceNameOf(options);
   const grouped = joinGroup(cluster.text.replace(/\n?$/, "\n") + table, group, id);
   const disks = diskNamesOf(options);
-  const { text, notes: protection } = protect(
+  const { text, notes: protection, steps: fenceTests } = await protect(
     {
       text: disks.length === 0
         ? grouped
@@ -95,6 +95,7 @@ export async function planBackend(
       isBackend: true,
     },
     options,
+    hosts,
     given,
     io,
   );
@@ -133,6 +134,7 @@ export async function planBackend(
   const timeout = parseTimeoutOption(given, io) ?? 0;
   return {
     phases: [
+      fenceTests,
       handovers,
       trials.map((host) => planTrial(host, backend, timeout, io)),
       [commit],

@@ -25,7 +25,12 @@ import {
 } from "./inventory.ts";
 import { draftFromFile } from "./file_data.ts";
 import { planLinkTrial } from "./link_trial.ts";
-import { protect, type ProtectionChoice, requireChosenFencing } from "./protection.ts";
+import {
+  protect,
+  type Protection,
+  type ProtectionChoice,
+  requireChosenFencing,
+} from "./protection.ts";
 import { Rollback } from "./rollback.ts";
 import { abortIfVirtualIpsInUse, findHostAddressInSameSubnet } from "./network.ts";
 import { announcePorts, planPorts, printPorts } from "./ports.ts";
@@ -68,9 +73,9 @@ export async function planSetupFromClusterToml(
     isRunning && configText === source.text
   );
   if (isDeployed) requireChosenFencing(source.text, choice);
-  const text = isDeployed
-    ? source.text
-    : await completeFile(source.text, runners, choice, given, io);
+  const { text, steps: fenceTests } = isDeployed
+    ? { text: source.text, steps: [] }
+    : await completeFile(source.text, hosts, runners, choice, given, io);
   const config = parseConfigOrAbort(text);
   const copies = (await runAllOrAbort(all, (one) => planReplacement(one, all, text, config)))
     .flat();
@@ -96,6 +101,7 @@ export async function planSetupFromClusterToml(
         (await runAllOrAbort(stopped, (one) => planHbInstallation(one, files)))
           .flat(),
         validation,
+        fenceTests,
       ],
       finish: () =>
         io.print("The hosts are prepared. To start hb, repeat the command without --no-start."),
@@ -118,6 +124,7 @@ export async function planSetupFromClusterToml(
     installation,
     validation,
     planLinkTrial(all, io),
+    fenceTests,
     ...takeover,
   ];
   const rollback = new Rollback(all, provisions, config);
@@ -150,15 +157,16 @@ export async function planSetupFromClusterToml(
 /** Returns the text to deploy, which has the shared disks and the choice of protection. */
 async function completeFile(
   source: string,
+  hosts: readonly RootShellHost[],
   runners: readonly RootShellHost[],
   choice: ProtectionChoice,
   given: ParsedArgs,
   io: CliIo,
-): Promise<string> {
+): Promise<Protection> {
   const draft = await draftFromFile(source, runners, choice);
-  const { text, notes } = protect(draft, choice, given, io);
-  for (const line of [...draft.notes, ...notes]) io.print(line);
-  return text;
+  const protection = await protect(draft, choice, hosts, given, io);
+  for (const line of [...draft.notes, ...protection.notes]) io.print(line);
+  return protection;
 }
 
 async function readConfigFile(

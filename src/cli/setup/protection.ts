@@ -24,10 +24,13 @@ import {
 import type { ParsedArgs } from "../command.ts";
 import type { CliIo } from "../io.ts";
 import { abortProcedure, parseConfigOrAbort, unwrapOrAbort } from "../ssh/failure.ts";
+import type { RootShellHost } from "../ssh/host.ts";
+import type { ProcedureStep } from "../ssh/procedure.ts";
 import type { DataDoubt } from "./data_layout.ts";
+import type { FencingChoice } from "./fencing/options.ts";
 import { DATA_FLAGS, type SetupCommandOptions } from "./request.ts";
 
-export type ProtectionChoice = Pick<SetupCommandOptions, "data" | "fencing">;
+export type ProtectionChoice = Pick<SetupCommandOptions, "data"> & FencingChoice;
 
 const ENABLED = ["fencing", "enabled"] as const;
 
@@ -86,13 +89,27 @@ export interface Draft {
   readonly isBackend?: boolean;
 }
 
-/** Returns the text with the choice, and the lines for the plan. Aborts if a fact is missing. */
-export function protect(
+export interface Protection {
+  /** The configuration with the choice. */
+  readonly text: string;
+  /** Lines for the plan. */
+  readonly notes: readonly string[];
+  /** They run once hb and cluster.toml are on the hosts, and before any service stops. */
+  readonly steps: readonly ProcedureStep[];
+}
+
+/**
+ * Aborts if a fact is missing.
+ * @param _hosts the nodes that the command has connected to.
+ */
+// deno-lint-ignore require-await
+export async function protect(
   draft: Draft,
   choice: ProtectionChoice,
+  _hosts: readonly RootShellHost[],
   given: ParsedArgs,
   io: CliIo,
-): { readonly text: string; readonly notes: readonly string[] } {
+): Promise<Protection> {
   const { doubts, existing } = draft;
   const waitingWith = (some: ProtectionChoice): readonly ResourceId[] =>
     resourcesWithoutFailover(parseConfigOrAbort(withProtection(draft.text, some, existing)))
@@ -146,7 +163,7 @@ export function protect(
       "ones with hb fence add, a failover after a crash waits for hb fence confirm, and the " +
       "status warns of that. To accept it, run on a node: hb set fencing.allow_manual true"
     : `cluster.toml accepts that two nodes run ${unprotected} in a network partition.`;
-  return { text, notes: text === draft.text ? [] : [note] };
+  return { text, notes: text === draft.text ? [] : [note], steps: [] };
 }
 
 const isMariadb = (doubts: readonly DataDoubt[]): boolean =>

@@ -10,9 +10,10 @@ import {
   WEB_SERVERS,
 } from "../../model/mod.ts";
 import type { CommandOption, ParsedArgs } from "../command.ts";
+import { FENCING_OPTIONS, type FencingChoice, readFencing } from "./fencing/options.ts";
 import { type ServicePort, tcpPortsOf } from "./listeners.ts";
 
-export interface SetupCommandOptions {
+export interface SetupCommandOptions extends FencingChoice {
   /** The name of the cluster, which is also used for its resource group. */
   readonly name: string;
   readonly vip: string;
@@ -30,7 +31,6 @@ export interface SetupCommandOptions {
   readonly acceptsLag?: boolean;
   /** Where the data lives, if an option states it. */
   readonly data?: "shared" | "local";
-  readonly fencing?: "manual" | "off";
   /** The mount units of the shared disks that the service requires. */
   readonly mounts?: readonly string[];
   /** The first active node. The default is the first host. */
@@ -127,11 +127,7 @@ export const SERVICE_OPTIONS: readonly CommandOption[] = [
   { name: "replicated", help: "Move only the virtual IP, and never start or stop the service" },
   { name: "shared-data", help: "Run one instance; every node reaches the same data" },
   { name: "local-data", help: "Run one instance, although each node has its own data" },
-  {
-    name: "fencing",
-    value: "manual|off",
-    help: "Without fence devices: wait for hb fence confirm, or risk two copies",
-  },
+  ...FENCING_OPTIONS,
   {
     name: "port",
     value: "PORT",
@@ -154,9 +150,12 @@ export const SERVICE_OPTIONS: readonly CommandOption[] = [
 
 /** Parses the options of `hb setup`. A failure is a usage error. */
 export function parseSetupRequest(
-  { values, lists, flags }: ParsedArgs,
+  given: ParsedArgs,
 ): Result<SetupRequest, string | readonly string[]> {
-  const repeated = [...lists].find(([name, all]) => name !== "port" && all.length > 1);
+  const { values, lists, flags } = given;
+  const repeated = [...lists].find(([name, all]) =>
+    name !== "port" && !FENCING_OPTIONS.some((one) => one.name === name) && all.length > 1
+  );
   if (repeated !== undefined) return refuse(`specify --${repeated[0]} only once`);
   const typed = values.get("vip") ?? "";
   if (parseIpNetwork(typed) === null || typed.includes("%")) {
@@ -169,7 +168,7 @@ export function parseSetupRequest(
   }
   const layout = readLayout(service, flags);
   if (!layout.ok) return layout;
-  const protection = readProtection({ values, flags });
+  const protection = readProtection(given);
   if (!protection.ok) return protection;
   const vip = address.includes(":") ? canonicalIpv6(address) : address;
   const ports = readPorts(lists.get("port") ?? []);
@@ -225,17 +224,16 @@ function choiceOf(
 
 /** The options that also apply to the file of `--config`. */
 export function readProtection(
-  { values, flags }: Pick<ParsedArgs, "values" | "flags">,
-): Result<Pick<SetupCommandOptions, "data" | "fencing">, string> {
+  args: ParsedArgs,
+): Result<Pick<SetupCommandOptions, "data"> & FencingChoice, string> {
+  const { flags } = args;
   const [given, second] = DATA_FLAGS
     .filter((one) => flags.has(one) && !(one === "local-data" && flags.has("replicated")));
   if (second !== undefined) return refuse(`--${given} and --${second} exclude each other`);
-  const fencing = values.get("fencing");
-  if (fencing !== undefined && fencing !== "manual" && fencing !== "off") {
-    return refuse("--fencing must be manual or off; add real devices with hb fence add");
-  }
+  const fencing = readFencing(args);
+  if (!fencing.ok) return fencing;
   const data = given === "shared-data" ? "shared" : given === "local-data" ? "local" : undefined;
-  return ok({ data, fencing });
+  return ok({ data, ...fencing.value });
 }
 
 function readLayout(

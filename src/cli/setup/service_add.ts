@@ -38,7 +38,7 @@ import {
 import { abortIfVirtualIpsInUse, requireAddressInSubnet } from "./network.ts";
 import { abortIfVirtualIpsAreClaimed } from "./other_managers.ts";
 import { closeOpenedPorts } from "./ports.ts";
-import { protect } from "./protection.ts";
+import { protect, type Protection } from "./protection.ts";
 import {
   type Connect,
   printTables,
@@ -155,7 +155,9 @@ async function planAddition(
   const earlier = isResumed ? { text: cluster.text, hasStarted: true } : null;
   const request = await fitRequest(typed, hosts, earlier, io);
   if (isResumed && !isAdded(request)) requireOwnGroup(request, cluster);
-  const text = isResumed ? cluster.text : await appendService(request, cluster, nodes, given, io);
+  const { text, steps: fenceTests } = isResumed
+    ? { text: cluster.text, steps: [] }
+    : await appendService(request, cluster, nodes, given, io);
   const config = parseConfigOrAbort(text);
   const { members = [] } = config.groups.find(({ name }) => name === request.name) ?? {};
   const disks = config.resources.filter(({ id, agent }) =>
@@ -189,7 +191,7 @@ async function planAddition(
     asks: showsPlan(given),
   }, io);
   return {
-    phases: [service.preparation, stops.flat(), release, commit],
+    phases: [fenceTests, service.preparation, stops.flat(), release, commit],
     advice: service.advice,
     // A commit that reports a failure may still take effect.
     recover: async (begun) => {
@@ -290,7 +292,7 @@ async function appendService(
   nodes: Nodes,
   given: ParsedArgs,
   io: CliIo,
-): Promise<string> {
+): Promise<Protection> {
   const { vip } = request;
   const [first] = nodes;
   const hosts = nodes.map(({ host }) => host);
@@ -312,7 +314,7 @@ async function appendService(
   ].join("\n");
   const existing = config.resources.map(({ id }) => id);
   const draft = { text: text.replace(/\n?$/, "\n") + tables, doubts, existing };
-  const added = protect(draft, options, given, io);
+  const added = await protect(draft, options, hosts, given, io);
   printTables(tables, [...notes, ...added.notes], given, io);
   const deadtime = deadtimeFor(options);
   if ((parseDurationMillis(deadtime) ?? 0) > config.deadtime) {
@@ -321,7 +323,7 @@ async function appendService(
         `${request.service}. If that is costly, run: hb set cluster.deadtime ${deadtime}`,
     );
   }
-  return added.text;
+  return added;
 }
 
 /** Omits the other services, whose units and ports this command must not change. */

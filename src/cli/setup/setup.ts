@@ -8,6 +8,7 @@ import type { CliIo } from "../io.ts";
 import { chooseConfig, withRunningDefaultName } from "./choose_config.ts";
 import { planCheckCorrection, readEarlierAttempt } from "./earlier_attempt.ts";
 import { parseConfigOrAbort, runAllOrAbort } from "../ssh/failure.ts";
+import { FENCING_OPTIONS } from "./fencing/options.ts";
 import { fitRequest } from "./fit_request.ts";
 import { planSetupFromClusterToml } from "./from_file.ts";
 import type { RootShellHost } from "../ssh/host.ts";
@@ -131,7 +132,8 @@ export const setupCommand: Command = {
 
 function deployFile(file: string, given: ParsedArgs, io: CliIo): ExitCode | Promise<ExitCode> {
   const conflict = [...SERVICE_OPTIONS.map(({ name }) => name), "witness", "name"]
-    .filter((name) => !["shared-data", "local-data", "fencing"].includes(name))
+    .filter((name) => !["shared-data", "local-data"].includes(name))
+    .filter((name) => !FENCING_OPTIONS.some((one) => one.name === name))
     .find((name) => given.values.has(name) || given.flags.has(name));
   if (conflict !== undefined) {
     return printUsageError(
@@ -173,9 +175,9 @@ async function planSetup(
   );
   const { origin, notes = [], ...draft } = await chooseConfig(request, all, witness, io);
   if (hasStarted) requireChosenFencing(draft.text, request);
-  const { text, notes: protection } = hasStarted
-    ? { text: draft.text, notes: [] }
-    : protect({ doubts: [], ...draft }, request, given, io);
+  const { text, notes: protection, steps: fenceTests } = hasStarted
+    ? { text: draft.text, notes: [], steps: [] }
+    : await protect({ doubts: [], ...draft }, request, hosts, given, io);
   const config = parseConfigOrAbort(text);
   const keys = await reuseOrGenerateKeysFile(hosts, config.keysFile, io);
   const provisions = await runAllOrAbort(all, async (inventory) => {
@@ -195,6 +197,7 @@ async function planSetup(
   const steps = [
     installation,
     planLinkTrial(all, io, text),
+    fenceTests,
     ...takeover,
     origin === "live" ? [planCheckCorrection(hosts[0] as RootShellHost, text)] : [],
   ];
