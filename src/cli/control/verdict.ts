@@ -91,9 +91,16 @@ export function findLosses(working: readonly Working[], document: StatusDocument
     const { stateless, addresses } = index.get(id)?.resource ?? { stateless: true };
     return !stateless && addresses === undefined && !isSound(reportOn(node, id, index));
   });
+  // A fencing that is under way ends the wait of a blocked service.
+  const { pending, manualOnly = [] } = document.snapshot.fencing;
+  const isFencing = pending.some(({ node, problem }) => !problem && !manualOnly.includes(node));
   return working.flatMap((one) => lossOf(one, up, index) ?? [])
     .map((loss): Loss =>
-      loss.state === "broken" && hasMovedState ? { ...loss, state: "unhealthy" } : loss
+      loss.state === "broken" && hasMovedState
+        ? { ...loss, state: "unhealthy" }
+        : loss.state === "down" && isFencing
+        ? { ...loss, state: "changing" }
+        : loss
     )
     .sort((one, other) => SEVERITY.indexOf(one.state) - SEVERITY.indexOf(other.state));
 }
