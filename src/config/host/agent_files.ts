@@ -1,5 +1,5 @@
 /** Locates resource agents on this host, and explains why a missing one cannot run. */
-import { type AgentRef, fullSystemdUnitName, isBuiltIn } from "../../model/mod.ts";
+import { type AgentRef, fullSystemdUnitName, isBuiltIn, isDiskAgent } from "../../model/mod.ts";
 
 /** The directories in which systemd searches for unit files, in the order of systemd.unit(5). */
 const UNIT_FOLDERS = ["/etc/systemd/system", "/run/systemd/system", "/usr/lib/systemd/system"];
@@ -42,7 +42,7 @@ export const agentPath = (agent: AgentRef, { fileExists }: HostFileLookup): stri
   pathsOf(agent).find(fileExists) ?? null;
 
 function pathsOf(agent: AgentRef): readonly string[] {
-  if (isBuiltIn(agent)) return [];
+  if (isBuiltIn(agent) || isDiskAgent(agent)) return [];
   switch (agent.class) {
     case "hb":
       return [];

@@ -22,10 +22,18 @@ export const isInProcessAgent = (agent: AgentRef): agent is Extract<AgentRef, { 
 export const isVirtualIp = (agent: AgentRef): boolean =>
   isInProcessAgent(agent) && agent.type === "vip";
 
-/** True if the agent is built into hb and needs no installation. */
+/** True if the daemon implements the agent, so that no process has to be tracked. */
 export const isBuiltIn = (agent: AgentRef): boolean =>
   isInProcessAgent(agent) ||
   (agent.class === "ocf" && agent.provider === "hb" && agent.type === "check");
+
+/** A script in hb's executable. It shares the stock agent's name, and thus all rules for it. */
+export const DISK_AGENT = "ocf:hb:Filesystem";
+
+export const isDiskAgent = (agent: AgentRef): boolean => formatAgentRef(agent) === DISK_AGENT;
+
+export const isTimer = (agent: AgentRef): boolean =>
+  agent.class === "systemd" && agent.type.endsWith(".timer");
 
 /** True if the agent only manages an IP address. */
 export const isIpAddressAgent = (agent: AgentRef): boolean =>

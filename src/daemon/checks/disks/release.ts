@@ -20,8 +20,8 @@ export interface Release {
   /** The agent's stop timeout. An unmount may have much to write. */
   readonly timeout: Millis;
   /**
-   * systemd goes first, because it stops the units that need the mount in order. Filesystem would
-   * spend its whole timeout on a user that restarts, or that it cannot find.
+   * systemd goes first, because it stops the units that need the mount in order. The stock
+   * Filesystem would spend its whole timeout on a user that restarts, or that it cannot find.
    */
   readonly isAgentFirst: boolean;
   readonly stop: () => Promise<RawAgentRunResult>;

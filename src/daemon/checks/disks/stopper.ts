@@ -14,6 +14,7 @@ import type { SpawnedChild } from "../../../host/process/child.ts";
 import { bootNow } from "../../../host/system/clock.ts";
 import {
   instantAfter,
+  isDiskAgent,
   type Millis,
   mountPointOf,
   type ResourceConfig,
@@ -122,8 +123,9 @@ export class DiskStopper {
     const isRestart = disk !== undefined && operation.purpose === "restart";
     const target = disk && !isRestart && this.#isLast(disk) && ledger.targetOf(disk.mount) ||
       { path, device: null };
-    // Filesystem has its own ways with a share, such as a forced unmount of a dead one.
-    if (disk === undefined && operation.resource.agent.class !== "systemd") return await run();
+    // The stock Filesystem has its own ways with a share, such as a forced unmount of a dead one.
+    const { agent } = operation.resource;
+    if (disk === undefined && agent.class !== "systemd" && !isDiskAgent(agent)) return await run();
     const released = await this.#release(operation, target, run, disk);
     const [outcome, { left }] = [released.outcome ?? exited(OCF.error), released];
     // A service whose own stop has failed may still be running.
@@ -186,7 +188,7 @@ export class DiskStopper {
     const { ledger } = this.watch;
     const ask: AskKernel = (request, limit) =>
       this.watch.ask(request, limit, this.#tracker(resource, limit));
-    const isAgentFirst = resource.agent.class === "systemd" ||
+    const isAgentFirst = resource.agent.class === "systemd" || isDiskAgent(resource.agent) ||
       SIGNAL_PARAMS.some((name) => name in resource.params);
     const released = await release(
       { target, grace, timeout, isAgentFirst, stop, isStopped },

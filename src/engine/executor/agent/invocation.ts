@@ -3,11 +3,13 @@ import {
   type AgentAction,
   type AgentRef,
   fullSystemdUnitName,
+  isDiskAgent,
   isInProcessAgent,
   type NodeName,
   type ResourceConfig,
 } from "../../../model/mod.ts";
 import type { ResourceAgentOperation } from "../operation.ts";
+import { filesystemScriptOf } from "./filesystem.ts";
 import { systemdScriptOf } from "./systemd/scripts.ts";
 
 export interface ResourceAgentCommandAndEnv {
@@ -164,8 +166,12 @@ function ocf(
   const params = Object.entries(resource.params)
     .map(([name, value]) => [name === CHECK_LEVEL ? name : `OCF_RESKEY_${name}`, value] as const);
   return {
-    programs: [`${host.ocfRoot}/resource.d/${agent.provider}/${agent.type}`],
-    args: [action],
+    ...isDiskAgent(agent)
+      ? { programs: ["/bin/sh"], args: ["-c", ...filesystemScriptOf(action)] }
+      : {
+        programs: [`${host.ocfRoot}/resource.d/${agent.provider}/${agent.type}`],
+        args: [action],
+      },
     env: {
       ...commonEnv(host),
       ...toolsEnv(host),

@@ -8,6 +8,7 @@ import {
   type ClusterConfig,
   type ColocationConstraint,
   INFINITY,
+  isDiskAgent,
   isVirtualIp,
   type ResourceConfig,
 } from "../../../model/mod.ts";
@@ -52,6 +53,10 @@ export function replaceVipsWithIpaddr2(config: ClusterConfig): ClusterConfig {
 }
 
 function split(resource: ResourceConfig): readonly ResourceConfig[] {
+  if (isDiskAgent(resource.agent)) {
+    const agent = { class: "ocf", provider: "heartbeat", type: "Filesystem" } as const;
+    return [{ ...resource, agent }];
+  }
   if (!isVirtualIp(resource.agent)) return [resource];
   const { address = "", interface: nic, label: iflabel, preferred_lft } = resource.params;
   return splitSpaceSeparatedParam(address).map((word, index) => {
