@@ -196,7 +196,9 @@ function stoppedWith(root: string, units: Units): readonly string[] {
   const started = new Set([root]);
   for (const name of started) for (const next of dependenciesOf(units.get(name))) started.add(next);
   const own = units.get(root);
-  const stopped = new Set([root, own?.get("Id") ?? root, ...listed(own, ["Triggers"])]);
+  // A timer's job is a user of the disk like any other, so that a planned move does not cut it.
+  const triggered = root.endsWith(".timer") ? [] : listed(own, ["Triggers"]);
+  const stopped = new Set([root, own?.get("Id") ?? root, ...triggered]);
   for (const name of started) {
     if (listed(units.get(name), STOPS_WITH).some((one) => stopped.has(one))) stopped.add(name);
   }

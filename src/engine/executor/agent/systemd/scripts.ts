@@ -23,7 +23,7 @@ const SCRIPTS = {
 
 /** Returns the arguments of `sh -c`. */
 export function systemdScriptOf(
-  { action, signalsReadiness, staleBefore, timeout }: ResourceAgentOperation,
+  { action, purpose, signalsReadiness, staleBefore, timeout }: ResourceAgentOperation,
   unit: string,
 ): readonly string[] {
   switch (action) {
@@ -33,7 +33,12 @@ export function systemdScriptOf(
     }
     case "stop":
       // By default, half of the timeout exceeds the unit's TimeoutStopSec.
-      return [SCRIPTS.stop, unit, `${Math.ceil(timeout / 2000)}`];
+      return [
+        SCRIPTS.stop,
+        unit,
+        `${Math.ceil(timeout / 2000)}`,
+        purpose === "restart" ? "restart" : "",
+      ];
     case "reload":
       return [SCRIPTS.reload, unit];
     case "probe":

@@ -78,6 +78,9 @@ await_parts() {
   fail_if_crashed
 }
 
+# This node's stamp lacks the other node's runs, so Persistent= would repeat the last one.
+case $0 in *.timer) touch -c "/var/lib/systemd/timers/stamp-$0" ;; esac
+
 job=start
 if is_stale; then
   echo RestartedStray=yes

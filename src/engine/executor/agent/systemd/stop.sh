@@ -5,11 +5,12 @@
 # Invariant: the status is 0 only if no process that the stop should end remains.
 #
 # $1: the seconds after which processes are killed, if the host goes down without systemd.
+# $2: not empty if the unit will start here again.
 #
 # read_state assigns the capitalized variables, and `pids` is split on purpose.
 # shellcheck disable=SC2154,SC2086
 . ./parts.sh
-grace=$1
+grace=$1 is_restart=$2
 
 # The unit's state decides, because a start cancels a stop job or follows it. The stop is repeated
 # unless systemd forbids it (status 4), or it has failed in the unit, as for a busy mount.
@@ -114,6 +115,17 @@ without_systemd() {
   exit 1
 }
 
+# A timer's job must not continue on the empty mount point. The address does not wait for its end.
+end_job() {
+  unit=$0
+  read_state Triggers
+  for name in $Triggers; do
+    unquote
+    [ -e "/run/systemd/system/$name.d/zz-hb.conf" ] ||
+      systemctl --no-ask-password --no-block stop -- "$name"
+  done
+}
+
 # systemd-shutdown sends SIGTERM to every process.
 trap '' TERM HUP
 no_answer
@@ -121,4 +133,5 @@ find_parts
 unblock_stop release_in_order
 stop_unit
 for unit in $parts; do stop_part; done
+case $0,$is_restart in *.timer,) end_job ;; esac
 true

@@ -8,6 +8,7 @@ import {
   INFINITY,
   isFailbackAllowed,
   isIpAddressAgent,
+  isTimer,
   isUniqueClone,
   isVirtualIp,
   mayDrain,
@@ -62,7 +63,13 @@ export function unitSpecsOf(input: ScheduleInput, hosts: number): readonly UnitS
     const needsLease = meta.requires === "nothing" && config.noQuorum !== "freeze";
     return {
       id,
-      meta: { ...meta, stickiness, ...needsLease && { requires: "quorum" } },
+      meta: {
+        ...meta,
+        stickiness,
+        ...needsLease && { requires: "quorum" },
+        // A timer that cannot start moves no service.
+        ...isTimer(resource.agent) && { critical: meta.critical ?? false },
+      },
       ownStickiness: failsBack ? undefined : resource.stickiness,
       params: new Map(Object.entries(resource.params)),
       utilization: new Map(Object.entries(resource.utilization)),
