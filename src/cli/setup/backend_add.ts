@@ -5,32 +5,24 @@
  * A backend that cannot start would move the address, or take it from the clients if it is a single
  * instance. The command therefore starts and tests the backend before it changes the configuration.
  */
-import { shellCommand } from "../../base/mod.ts";
-import { addResourcesToGroup } from "../../config/mod.ts";
 import {
-  earlyBackendsOf,
-  type GroupConfig,
   healthCheckEndpoint,
-  isCheckedAsSite,
+  isDiskAgent,
+  isTimer,
   mayDrain,
   type Millis,
+  mountPointsOf,
   type ResourceConfig,
-  statelessClonesOf,
 } from "../../model/mod.ts";
 import type { ParsedArgs } from "../command.ts";
 import { parseTimeoutOption } from "../control/await_effect.ts";
 import type { CliIo } from "../io.ts";
 import { chooseBackendCheck } from "./backend_check.ts";
-import { discoverService } from "./choose_config.ts";
+import { discoverService } from "./discovery.ts";
 import { withoutOwnedDisks } from "./disk_owners.ts";
-import {
-  abortProcedure,
-  parseConfigOrAbort,
-  runAllOrAbort,
-  unwrapOrAbort,
-} from "../ssh/failure.ts";
+import { abortProcedure, parseConfigOrAbort, runAllOrAbort } from "../ssh/failure.ts";
 import { sendFinalRequest } from "./final_request.ts";
-import { diskNamesOf, generateResourceTable, resourceNameOf } from "./first_config.ts";
+import { generateResourceTable, membersOf, resourceNameOf } from "./first_config.ts";
 import { Handover, undoHandovers } from "./handover.ts";
 import { type RootShellHost, sh } from "../ssh/host.ts";
 import {
@@ -44,9 +36,13 @@ import {
   type ProcedurePlan,
   type ProcedureStep,
 } from "../ssh/procedure.ts";
+import { Obstacles } from "./obstacles.ts";
 import { protect } from "./protection.ts";
 import type { BackendRequest } from "./request.ts";
 import { getLoadedSystemdUnitOrFail, healthCheckEndpointOnVirtualIp } from "./services.ts";
+import { joinGroup, membersOfGroup, withSingleInstances } from "./stack/join.ts";
+import { tierOf } from "./stack/request.ts";
+import { surveyStack } from "./stack/survey.ts";
 import { awaitServiceRespondingOnVip } from "./verify.ts";
 
 export async function planBackend(
@@ -59,7 +55,7 @@ export async function planBackend(
   const { service, group, address, vip } = request;
   const existing = findBackend(request, cluster);
   const finishWith = (backend: ResourceConfig) => async (timeout: Millis): Promise<void> => {
-    const { check } = membersOf(group, cluster)
+    const { check } = membersOfGroup(group, cluster.config)
       .find((one) => healthCheckEndpointOnVirtualIp(one, [vip]) !== null) ?? {};
     // The active node sends the request, because the firewall may admit only the clients.
     const target = { vip, check, isRestricted: true };
@@ -71,108 +67,108 @@ export async function planBackend(
   };
   if (existing !== undefined) return { phases: [], finish: finishWith(existing) };
 
-  const check = await chooseBackendCheck(request, hosts, io);
-  const found = await discoverService({ ...request, check }, hosts, io);
-  const { options, readiness, notes, doubts } = withoutOwnedDisks(found, cluster.config, given);
-  if (!options.stateless && mayDrain(address)) {
-    abortProcedure(
-      `${address.id} drains its connections, so every service of ${group.name} must run on all ` +
-        `nodes. If ${service} writes no shared data, add --stateless. Otherwise give it its own ` +
-        "virtual IP",
+  const { nodes, units } = cluster.snapshot;
+  const active =
+    hosts.find(({ name }) => name === units.find((one) => one.name === group.name)?.holder) ??
+      abortProcedure(
+        `${group.name} is not running, so hb cannot test ${service} in it; see hb status`,
+      );
+  const members = membersOfGroup(group, cluster.config);
+  const groupDisks = mountPointsOf(members).map((directory) => ({ directory }));
+  const obstacles = new Obstacles();
+  const surveyed = await surveyStack({ ...request, groupDisks }, hosts, obstacles);
+  const { disks: newDisks = [], trials: diskTrials = [] } = surveyed.stack ?? {};
+  for (const { mounter = active, directory } of newDisks) {
+    if (mounter === active) continue;
+    obstacles.add(
+      `${mounter.name}: unmount ${directory}, because ${group.name} runs on ${active.name}`,
     );
   }
-  const table = generateResourceTable(options, readiness).join("\n") + "\n";
-  const id = resourceNameOf(options);
-  const grouped = joinGroup(cluster.text.replace(/\n?$/, "\n") + table, group, id);
-  const disks = diskNamesOf(options);
-  const { text, notes: protection, steps: fenceTests } = await protect(
-    {
-      text: disks.length === 0
-        ? grouped
-        : unwrapOrAbort(addResourcesToGroup(group.name, disks, { before: id })(grouped)),
-      doubts,
-      existing: cluster.config.resources.map(({ id }) => id),
-      isBackend: true,
-    },
-    options,
-    hosts,
-    given,
-    io,
+  const found = await obstacles.require(async () =>
+    await discoverService(
+      { ...surveyed, check: await chooseBackendCheck(request, hosts, io) },
+      hosts,
+      io,
+    )
   );
-  const backend = parseConfigOrAbort(text).resources.find((one) => one.id === id)!;
-  printTables(table, [...notes, ...protection], given, io);
-  const what = `add ${id} to the group ${group.name}`;
+  const { options, readiness, notes, doubts } = withoutOwnedDisks(found, cluster.config, given);
+  const { disks, services, timers } = membersOf(options);
+  const hasState = !options.stateless && tierOf(service) !== "timer";
+  const base =
+    hasState && (mayDrain(address) || disks.length > 0 && members.some((one) => one.stateless))
+      ? withSingleInstances(cluster.text, group, cluster.config)
+      : { text: cluster.text, notes: [] };
+  const table = generateResourceTable(options, readiness).join("\n") + "\n";
+  const ids = [...disks, ...services, ...timers];
+  const draft = {
+    text: ids.reduce(
+      (text, id) => joinGroup(text, group, id),
+      base.text.replace(/\n?$/, "\n") + table,
+    ),
+    doubts: obstacles.takeRepairs(doubts),
+    existing: cluster.config.resources.map(({ id }) => id),
+    isBackend: true,
+  };
+  const { text, notes: protection, steps: fenceTests } = await obstacles.require(() =>
+    protect(draft, options, hosts, given, io)
+  );
+  obstacles.abortIfAny();
+  const { resources } = parseConfigOrAbort(text);
+  const added = ids.map((id) => resources.find((one) => one.id === id)!);
+  printTables(table, [...notes, ...base.notes, ...protection], given, io);
+  const what = `add ${ids.join(", ")} to the group ${group.name}`;
   const commit = prepareConfigCommitStep(what, cluster, text, given, io, { isShown: true });
   await validateOnAllNodes(cluster, text, given, io);
 
-  const { nodes, units } = cluster.snapshot;
-  const active = units.find(({ name }) => name === group.name)?.holder ??
-    abortProcedure(
-      `${group.name} is not running, so hb cannot test ${service} in it; see hb status`,
+  const runsOn = (host: RootShellHost, { stateless }: ResourceConfig): boolean =>
+    stateless ? nodes.some(({ name, standby }) => name === host.name && !standby) : host === active;
+  const timeout = parseTimeoutOption(given, io) ?? 0;
+  const plans = await runAllOrAbort(hosts, async (host) => {
+    const states = await runAllOrAbort(added, async (resource) => ({
+      resource,
+      unit: isDiskAgent(resource.agent)
+        ? await host.unit(resource.params["directory"]!)
+        : await getLoadedSystemdUnitOrFail(host, resource.agent.type),
+    }));
+    const handovers = states.toReversed().flatMap(({ resource, unit }) => {
+      const keepsRunning = resource.stateless || host === active;
+      return !isDiskAgent(resource.agent) && (unit.isEnabled || (unit.isActive && !keepsRunning))
+        ? [new Handover(host, unit, resource.stateless ?? false, keepsRunning)]
+        : [];
+    });
+    // A timer has nothing to test, and might start its job.
+    const tried = states.filter(({ resource }) =>
+      runsOn(host, resource) && !isTimer(resource.agent)
     );
-  const runsOn = ({ name }: RootShellHost): boolean =>
-    options.stateless ? nodes.some((one) => one.name === name && !one.standby) : name === active;
-  const handovers = (await runAllOrAbort(hosts, async (host) => {
-    const keepsRunning = options.stateless || runsOn(host);
-    const names = [service, ...options.mounts ?? []];
-    return (await runAllOrAbort(names, (name) => getLoadedSystemdUnitOrFail(host, name)))
-      .filter((unit) => unit.isEnabled || (unit.isActive && !keepsRunning))
-      .map((unit) => new Handover(host, unit, options.stateless, keepsRunning));
-  })).flat();
-  const trials = hosts.filter(runsOn);
-  const idle =
-    (await runAllOrAbort(trials, async (host) => (await host.unit(service)).isActive ? [] : [host]))
-      .flat();
-  // The trial may have moved the service and its disks from another node.
-  const endTrials = async (): Promise<boolean> => {
-    const others = handovers.filter(({ unit, keepsRunning }) => unit.isActive && !keepsRunning);
-    const names = [...new Set(others.map(({ unit }) => unit.name))];
-    const stop = shellCommand(["systemctl", "stop", "--", ...names]);
-    if (names.length > 0) await runAllOrAbort(idle, (host) => host.run(stop));
+    const idle = tried.filter(({ unit, resource }) => !unit.isActive && !resource.stateless);
+    return {
+      handovers,
+      trials: tried.map(({ resource }) => planTrial(host, resource, timeout, io)),
+      // The trial may have moved the service and its disks from another node.
+      end: async (): Promise<void> => {
+        for (const { unit } of idle.toReversed()) {
+          await host.run(sh`systemctl stop -- ${unit.name}`);
+        }
+      },
+    };
+  });
+  const handovers = plans.flatMap((one) => one.handovers);
+  const trials = plans.flatMap((one) => one.trials);
+  const isWithdrawn = async (begun: ReadonlySet<ProcedureStep>): Promise<boolean> => {
+    if (begun.has(commit)) return false;
+    if (trials.some((step) => begun.has(step))) await runAllOrAbort(plans, ({ end }) => end());
     return true;
   };
-  const timeout = parseTimeoutOption(given, io) ?? 0;
   return {
-    phases: [
-      fenceTests,
-      handovers,
-      trials.map((host) => planTrial(host, backend, timeout, io)),
-      [commit],
-    ],
+    phases: [diskTrials, fenceTests, handovers, trials, [commit]],
     recover: (begun) =>
       undoHandovers(
-        handovers,
-        () => !begun.has(commit) && endTrials(),
+        handovers.toReversed(),
+        () => isWithdrawn(begun),
         "make sure that hb config does not list it",
       ),
-    finish: finishWith(backend),
+    finish: finishWith(added.find(({ id }) => id === resourceNameOf(options))!),
   };
-}
-
-/** Puts the backend last, unless it would then wait for a proxy's check that needs the backend. */
-export function joinGroup(text: string, group: GroupConfig, id: string): string {
-  const joined = addResourcesToGroup(group.name, [id])(text);
-  const appended = joined.ok ? joined.value : abortProcedure(joined.problem);
-  const config = parseConfigOrAbort(appended);
-  const [previous, last] = statelessClonesOf(config, group.name).slice(-2)
-    .map(({ of }) => config.resources.find((one) => one.id === of));
-  const waitsForProxy = previous !== undefined && last?.id === id &&
-    isCheckedAsSite(previous, config) && !earlyBackendsOf(previous, config).includes(last.id);
-  if (!waitsForProxy) return appended;
-  // In the output of `hb config`, the proxy is a clone outside the list, and cannot be preceded.
-  const inserted = addResourcesToGroup(group.name, [id], { before: previous.id })(text);
-  return inserted.ok ? inserted.value : appended;
-}
-
-function membersOf(
-  { name, members }: GroupConfig,
-  { config }: ClusterStatusConfigAndKeys,
-): readonly ResourceConfig[] {
-  const ids: readonly string[] = [
-    ...members,
-    ...statelessClonesOf(config, name).map(({ of }) => of),
-  ];
-  return config.resources.filter(({ id }) => ids.includes(id));
 }
 
 /** The member that an earlier run has added. */
@@ -180,16 +176,26 @@ export const findBackend = (
   { service, group }: BackendRequest,
   cluster: ClusterStatusConfigAndKeys,
 ): ResourceConfig | undefined =>
-  membersOf(group, cluster).find(({ agent }) =>
+  membersOfGroup(group, cluster.config).find(({ agent }) =>
     agent.class === "systemd" && agent.type === service
   );
 
 function planTrial(
   host: RootShellHost,
-  { agent: { type: unit }, check }: ResourceConfig,
+  { agent, params: { device = "", directory = "" }, check }: ResourceConfig,
   timeout: Millis,
   io: CliIo,
 ): ProcedureStep {
+  if (isDiskAgent(agent)) {
+    const mount =
+      sh`mountpoint -q ${directory} || { mkdir -p ${directory} && mount -w ${device} ${directory}; }`;
+    return {
+      where: host.name,
+      what: `mount ${device} on ${directory}`,
+      run: () => host.run(mount),
+    };
+  }
+  const unit = agent.type;
   const problem = async (): Promise<string | null> => {
     if (!(await host.unit(unit)).isActive) {
       host.fail(`${unit} has exited. For the cause, run there: journalctl -u ${unit}`);

@@ -1,17 +1,44 @@
 /** Chooses the health check of a backend. Clients do not reach it, so the check uses loopback. */
 import { findUnitPortsLazily } from "../../host/mod.ts";
+import { knownServiceOf } from "../../model/mod.ts";
 import { acceptedAfter } from "../check/http_statuses.ts";
 import type { CliIo } from "../io.ts";
 import { strongestOf, tryChecks } from "./check_trial.ts";
-import { abortProcedure, ProcedureUsageError, runAllOrAbort } from "../ssh/failure.ts";
+import {
+  abortProcedure,
+  ProcedureAbortedError,
+  ProcedureUsageError,
+  runAllOrAbort,
+} from "../ssh/failure.ts";
 import { urlOfCheck } from "./first_config.ts";
 import type { RootShellHost } from "../ssh/host.ts";
-import type { BackendRequest, RequestedCheck } from "./request.ts";
+import { type BackendRequest, ownCheckOf, type RequestedCheck } from "./request.ts";
 import { expectationFrom, requestStatuses } from "./seen_status.ts";
 import { getLoadedSystemdUnitOrFail } from "./services.ts";
+import { tierOf } from "./stack/request.ts";
+
+/** The front's check also tests a support, so one that hb cannot reach by TCP needs none. */
+export async function chooseSupportCheck(
+  service: string,
+  hosts: readonly RootShellHost[],
+  io: CliIo,
+): Promise<RequestedCheck | null> {
+  const own = ownCheckOf(service, [], undefined);
+  if (own?.kind === "command") return { ...own, isDefault: true, address: "127.0.0.1" };
+  if (tierOf(service) === "timer") return null;
+  // A request in another protocol could disturb it, as with FastCGI.
+  const request = { service, check: own, choice: "port", choosesKind: false } as const;
+  return await chooseBackendCheck(request, hosts, io).catch((error) => {
+    if (error instanceof ProcedureUsageError || error instanceof ProcedureAbortedError) return null;
+    throw error;
+  });
+}
 
 export async function chooseBackendCheck(
-  { service, check: given, choice, choosesKind }: BackendRequest,
+  { service, check: given, choice, choosesKind }: Pick<
+    BackendRequest,
+    "service" | "check" | "choice" | "choosesKind"
+  >,
   all: readonly RootShellHost[],
   io: CliIo,
 ): Promise<RequestedCheck | null> {
@@ -27,12 +54,16 @@ export async function chooseBackendCheck(
   })).flat();
   const ports = [...new Set(sockets.map(({ port }) => port))];
   const port = given?.port ?? (ports.length === 1 ? ports[0] : undefined);
+  const hasOnlyUnixSocket = ports.length === 0 && (hosts.length > 0 || knownServiceOf(service));
+  if (port === undefined && hasOnlyUnixSocket && choosesKind) return null;
   if (port === undefined) {
     throw new ProcedureUsageError(
       `specify the TCP port of ${service} with --port, or use --check none` +
         (ports.length > 1 ? `; it listens on ${ports.join(", ")}` : ""),
     );
   }
+  // Its own client needs no TCP socket.
+  if (given?.kind === "command") return { ...given, address: "127.0.0.1" };
   const bound = sockets.filter((one) => one.port === port).map(({ address }) => address);
   const address = loopbackAmong(bound) ?? abortProcedure(
     `${service} listens on ${[...new Set(bound)].join(", ")} port ${port}, so hb cannot check ` +

@@ -1,30 +1,31 @@
 /** Chooses the cluster.toml of `hb setup`: a new one, a correction, or that of an earlier run. */
-import { parseConfig } from "../../config/mod.ts";
+import { parseConfig, readTomlValue, setTomlValue, unsetTomlValue } from "../../config/mod.ts";
 import {
   type ClusterConfig,
   type HealthCheck,
   healthCheckEndpoint,
+  isTimer,
+  mountPointsOf,
   type ResourceConfig,
-  resourcesThatMustRunOnce,
   resourcesWithoutFailover,
-  serviceKindOf,
   statelessResourcesOf,
 } from "../../model/mod.ts";
 import { DEFAULT_CONFIG_PATH } from "../command.ts";
 import type { CliIo } from "../io.ts";
-import { adviseOnMissingLink, findBackNetworks } from "./back_networks.ts";
+import { adviseOnMissingLink, type BackNetwork, findBackNetworks } from "./back_networks.ts";
 import { resolveCheck } from "./client_check.ts";
-import { chooseDataLayout, type DataDoubt } from "./data_layout.ts";
-import { isServiceHealthy, readEarlierAttempt } from "./earlier_attempt.ts";
-import { parseConfigOrAbort, runAllOrAbort } from "../ssh/failure.ts";
+import type { DataDoubt } from "./data_layout.ts";
+import { discoverService } from "./discovery.ts";
+import { isServiceHealthy, isUnedited, withChecksum } from "./earlier_attempt.ts";
+import { parseConfigOrAbort, runAllOrAbort, unwrapOrAbort } from "../ssh/failure.ts";
 import {
   generateInitialConfig,
+  generateResourceTable,
   type InitialConfigNode,
   resourceNameOf,
   urlOfCheck,
 } from "./first_config.ts";
 import type { RootShellHost } from "../ssh/host.ts";
-import { testsWritable } from "../check/mariadb_checks.ts";
 import {
   abortForExistingCluster,
   abortIfHbRunsOrHasSavedState,
@@ -36,12 +37,9 @@ import {
   requireAddressInSubnet,
   sourceAddressForPeer,
 } from "./network.ts";
-import { withProtection } from "./protection.ts";
-import { chooseReadinessKeys, NO_READINESS_KEYS, type ReadinessKeys } from "./readiness_keys.ts";
-import { requireReplicationSource } from "./replication_source.ts";
+import { NO_READINESS_KEYS } from "./readiness_keys.ts";
 import { DEFAULT_NAMES, type RequestedCheck, type SetupCommandOptions } from "./request.ts";
 import { resourceOfVirtualIp } from "./services.ts";
-import type { SharedDisk } from "./shared_storage.ts";
 
 export interface ChosenConfig {
   readonly text: string;
@@ -50,6 +48,8 @@ export interface ChosenConfig {
   /** Lines for the plan. */
   readonly notes?: readonly string[];
   readonly doubts?: readonly DataDoubt[];
+  /** The networks whose link and ping are the last of the file, if that link is untested. */
+  readonly backNetworks?: readonly BackNetwork[];
 }
 
 export const chooseConfig = async (
@@ -77,21 +77,28 @@ function isRequestedCheck(check: RequestedCheck, vip: string, actual?: HealthChe
 }
 
 /**
- * Finds the configured resources for the virtual IP and the service that were given to `hb setup`.
- * Returns null if either is missing from the configuration.
+ * Finds the configured resources for the virtual IP, the service and the rest of its stack, in that
+ * order. Returns null if one is missing from the configuration.
  */
 export function requestedResources(
   request: SetupCommandOptions,
   config: ClusterConfig,
 ): readonly ResourceConfig[] | null {
-  const { vip, service, stateless, replicated, check } = request;
+  const { vip, service, stateless, replicated, check, stack } = request;
   const isService = ({ id, agent, check: actual }: ResourceConfig): boolean =>
     replicated ? id === resourceNameOf(request) : agent.class === "systemd" &&
-      agent.type === service && (!stateless || statelessResourcesOf(config).has(id)) &&
+      agent.type === service &&
+      (!stateless || isTimer(agent) || statelessResourcesOf(config).has(id)) &&
       (check === null || isRequestedCheck(check, vip, actual));
   const found = [
     resourceOfVirtualIp(config, vip),
     ...service === null ? [] : [config.resources.find(isService)],
+    ...(stack?.supports ?? []).map((unit) =>
+      config.resources.find(({ agent }) => agent.class === "systemd" && agent.type === unit)
+    ),
+    ...(stack?.disks ?? []).map(({ directory }) =>
+      config.resources.find((one) => mountPointsOf([one]).includes(directory))
+    ),
   ];
   return found.every((one) => one !== undefined) ? found : null;
 }
@@ -131,54 +138,29 @@ async function correctedConfig(
   io: CliIo,
 ): Promise<ChosenConfig | null> {
   const texts = [...new Set(all.flatMap(({ configText }) => configText ?? []))];
-  const attempts = texts.map(readEarlierAttempt);
-  const [text, earlier] = [texts[0], attempts[0]];
-  if (text === undefined || !earlier) return null;
-  if (!attempts.every((one) => one && hasSameNodes(one.members, all, witness))) return null;
-  const { members, pingNode, readiness, backNetworks, request: before } = earlier;
-  // The earlier attempt may have stopped the service, so the hosts no longer show where it ran.
-  const repeated = {
-    ...request,
-    preferred: before.preferred,
-    mounts: before.mounts,
-    hasOwnQuorum: before.hasOwnQuorum,
-    stateless: request.stateless ||
-      (before.stateless && request.data === undefined &&
-        serviceKindOf(request.service ?? "") === "mail"),
-  };
-  const generate = (check: SetupCommandOptions["check"]): string =>
-    withProtection(
-      generateInitialConfig(
-        { ...repeated, prefix: request.prefix ?? before.prefix, check },
-        members,
-        pingNode,
-        readiness,
-        backNetworks,
-      ),
-      request,
-    );
-  const { check, warnings } = await resolveCheck(request, serviceHosts(all, witness));
-  // A cluster of an earlier release may not know a resource's name in a check.
-  const address = check?.address ??
-    (before.check?.address === request.vip ? request.vip : undefined);
-  const preflight = testsWritable(check?.command) ? before.check?.preflight : undefined;
-  const corrected = generate(check && { ...check, address, preflight });
-  const isUnused = all.every(({ isRunning, hasState }) => !isRunning && !hasState);
-  // The data may have moved since, and the file does not record every option about it.
-  const needsSurvey = isUnused && resourcesThatMustRunOnce(parseConfigOrAbort(text)).size > 0;
-  if (texts.length === 1 && corrected === text && !needsSurvey) return null;
-  if (isUnused) {
-    return await discoverConfig({ ...request, preferred: before.preferred }, all, witness, io);
+  const [text] = texts;
+  if (text === undefined || !texts.every(isUnedited)) return null;
+  const configs = texts.map(parseConfigOrAbort);
+  if (!configs.every(({ nodes }) => hasSameNodes(nodes, all, witness))) return null;
+  const [config] = configs as [ClusterConfig];
+  if (all.every(({ isRunning, hasState }) => !isRunning && !hasState)) {
+    // The earlier attempt may have stopped the service, so the hosts no longer show where it ran.
+    const preferred = request.preferred ?? config.groups[0]?.prefer[0];
+    return await discoverConfig({ ...request, preferred }, all, witness, io);
   }
-  // A replica fails the strict check by design, which is no reason to fall back to a ping.
-  const isWeaker = testsWritable(before.check?.command) && !testsWritable(check?.command);
-  if (isWeaker && request.check?.kind === "command") return null;
+  const [, front] = requestedResources({ ...request, check: null }, config) ?? [];
   const isCorrectable = texts.length === 1 && all.every(({ isRunning }) => isRunning) &&
-    generate(before.check) === text &&
-    !await isServiceHealthy((all[0] as HostInspectionResult).host);
+    config.name === request.name && front !== undefined && !request.replicated;
   if (!isCorrectable) return null;
+  const { check, warnings } = await resolveCheck(request, serviceHosts(all, witness));
+  const path = ["resource", front.id, "check"];
+  const table = generateResourceTable({ ...request, check }, NO_READINESS_KEYS).join("\n");
+  const value = readTomlValue(table, path);
+  const edit = value === undefined ? unsetTomlValue(path) : setTomlValue(path, value);
+  const corrected = unwrapOrAbort(edit(text));
+  if (corrected === text || await isServiceHealthy(all[0]!.host)) return null;
   warnings.forEach((line) => io.printError(line));
-  return { text: corrected, origin: "live" };
+  return { text: withChecksum(corrected), origin: "live" };
 }
 
 /**
@@ -249,58 +231,10 @@ async function discoverConfig(
   const isPair = all.length === 2;
   found.filter(({ ends }) => isPair && ends.length === 0)
     .forEach((one) => io.printError(adviseOnMissingLink(one)));
-  const text = generateInitialConfig(
-    options,
-    members,
-    pingNode.ok ? pingNode.value : null,
-    readiness,
-    isPair
-      ? found.filter(({ ends }) => ends.length > 0)
-      : found.map((one) => ({ ...one, ends: [] })),
-  );
-  return { text, origin: "new", notes, doubts };
-}
-
-export interface DiscoveredService {
-  /** The request, with the check and the layout that the hosts allow. */
-  readonly options: SetupCommandOptions;
-  readonly readiness: ReadinessKeys;
-  readonly notes: readonly string[];
-  readonly doubts: readonly DataDoubt[];
-  readonly disks: readonly SharedDisk[];
-}
-
-/** Inspects the service and its data on the hosts. */
-export async function discoverService(
-  request: SetupCommandOptions,
-  hosts: readonly RootShellHost[],
-  io: CliIo,
-): Promise<DiscoveredService> {
-  const { check, preferred, warnings } = await resolveCheck(request, hosts);
-  const { notes, doubts, disks = [], ...layout } = await chooseDataLayout(
-    { ...request, check },
-    hosts,
-  );
-  const { hasOwnQuorum } = await requireReplicationSource(request, check, hosts);
-  warnings.forEach((line) => io.printError(line));
-  if (request.service !== null && request.check === null) {
-    io.printError(`Warning: ${request.service} has no health check`);
-  }
-  const readiness = request.service === null || request.replicated
-    ? NO_READINESS_KEYS
-    : await chooseReadinessKeys(
-      hosts,
-      request.service,
-      layout.stateless,
-      (text) => io.printError(`Warning: ${text}`),
-    );
-  const first = preferred ?? check?.seenOn;
-  const options = {
-    ...request,
-    ...layout,
-    ...first !== undefined && { preferred: first },
-    check,
-    hasOwnQuorum,
-  };
-  return { options, readiness, notes, doubts, disks };
+  const networks = isPair
+    ? found.filter(({ ends }) => ends.length > 0)
+    : found.map((one) => ({ ...one, ends: [] }));
+  const ping = pingNode.ok ? pingNode.value : null;
+  const text = generateInitialConfig(options, members, ping, readiness, networks);
+  return { text, origin: "new", notes, doubts, backNetworks: isPair ? networks : [] };
 }

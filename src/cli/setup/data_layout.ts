@@ -12,6 +12,8 @@ import {
   type Sharing,
   surveyStorage,
 } from "./shared_storage.ts";
+import { findMisplacedData } from "./stack/data.ts";
+import { tierOf } from "./stack/request.ts";
 
 /** A service whose clients may not find their writes after a move. */
 export interface DataDoubt {
@@ -55,11 +57,10 @@ export function doubtsAbout(
   }
   if (data === "shared" && mayBeShared) return [];
   if (loneMount !== undefined && local.length > 0) {
-    const { mountPoint, node } = loneMount;
+    const { mountPoint, node, device } = loneMount;
     return repair(
       `${service} keeps data in ${mountPoint}, which only ${node} has mounted. If that is a shared ` +
-        "disk, give it noauto in /etc/fstab on each node. Then run there systemctl edit " +
-        `${service}, and add RequiresMountsFor=${mountPoint} under [Unit]`,
+        `disk, repeat the command with --disk ${device}:${mountPoint}`,
     );
   }
   const problem = local.length > 0
@@ -76,10 +77,17 @@ const pathsWith = (wanted: Sharing, paths: ReadonlyMap<string, Sharing>): readon
   [...paths].flatMap(([path, sharing]) => sharing === wanted ? path : []);
 
 export async function chooseDataLayout(
-  { service, stateless, replicated, data, check }: SetupCommandOptions,
+  { service, stateless, replicated, data, check, stack, groupDisks = [] }: SetupCommandOptions,
   hosts: readonly RootShellHost[],
 ): Promise<DataLayout> {
   if (service === null) return { stateless, notes: [], doubts: [] };
+  if (tierOf(service) === "timer") {
+    return {
+      stateless: false,
+      notes: [`${service} will run only on the active node.`],
+      doubts: [],
+    };
+  }
   const units = await runAllOrAbort(
     hosts,
     async (host) => ({ ...await host.unit(service), name: host.name }),
@@ -105,8 +113,11 @@ export async function chooseDataLayout(
       ),
     ]);
   }
-  const storage = await surveyStorage(service, hosts);
-  const { paths, disks } = storage;
+  const managed = [...stack?.disks ?? [], ...groupDisks];
+  const directories = managed.map(({ directory }) => directory);
+  const storage = await surveyStorage(service, hosts, directories);
+  const { paths } = storage;
+  const disks = storage.disks.filter(({ mountPoint }) => !directories.includes(mountPoint));
   const points = disks.map(({ mountPoint }) => mountPoint).join(", ");
   if (stateless && disks.length > 0) {
     abortProcedure(
@@ -116,15 +127,34 @@ export async function chooseDataLayout(
   }
   if (stateless) return layout([]);
   await requireMountsOnDemand(disks);
+  const mayOverlap = agentMayOverlap({ class: "systemd", type: service });
+  const mounts = disks.map(({ unit }) => unit);
+  const [disk, ...others] = managed;
+  if (disk !== undefined && data !== "local") {
+    const problems = mayOverlap
+      ? []
+      : await findMisplacedData(service, storage, [disk, ...others], data === "shared", hosts[0]!);
+    const doubts = problems.map((problem) => ({
+      service,
+      problem,
+      mayBeShared: false,
+      needsRepair: true,
+    }));
+    const notes = paths.size === 0
+      ? []
+      : [`${service} keeps its data in ${[...paths.keys()].join(", ")}.`];
+    return layout(notes, { doubts, disks, mounts });
+  }
   const local = pathsWith("local", paths);
   const isMail = serviceKindOf(service) === "mail";
-  if (isMail && data === undefined && local.length > 0 && disks.length === 0) {
+  if (
+    isMail && stack === undefined && data === undefined && local.length > 0 && disks.length === 0
+  ) {
     return layout([
       `${service} will run on every node, as with --stateless, because its queue is in ` +
       `${local.join(", ")}, which the nodes do not share.`,
     ], { stateless: true });
   }
-  const mayOverlap = agentMayOverlap({ class: "systemd", type: service });
   const doubts = mayOverlap
     ? []
     : doubtsAbout(service, storage, { data }).map((one) => ({ ...one, hasDisk: disks.length > 0 }));
@@ -145,9 +175,9 @@ export async function chooseDataLayout(
       `It now runs on ${running.join(", ")}, each with its own data. Clients will see that of ` +
       `${running[0]}. If it replicates its data, use --replicated, which stops no instance.`,
     ],
-    ...isShared || disks.length > 0 || serviceKindOf(service) === "data" ? [] : [
+    ...isShared || stack || disks.length > 0 || serviceKindOf(service) === "data" ? [] : [
       "If it stores no data, add --stateless: it then runs on every node, and only the virtual " +
       "IP moves.",
     ],
-  ], { doubts, disks, mounts: disks.map(({ unit }) => unit) });
+  ], { doubts, disks, mounts });
 }

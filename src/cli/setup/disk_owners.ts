@@ -14,22 +14,24 @@ import {
 } from "../../model/mod.ts";
 import type { ParsedArgs } from "../command.ts";
 import { abortProcedure } from "../ssh/failure.ts";
-import type { DiscoveredService } from "./choose_config.ts";
+import type { RootShellHost } from "../ssh/host.ts";
+import type { DiscoveredService } from "./discovery.ts";
 import { resourceNameOf } from "./first_config.ts";
 import { retype } from "./protection.ts";
-import type { SharedDisk } from "./shared_storage.ts";
+import type { SetupCommandOptions } from "./request.ts";
+import { type SharedDisk, surveyStorage } from "./shared_storage.ts";
 
 /**
  * Returns the disks that have no owner yet. Aborts if an owner can run on another node.
  * @param name the service's resource or group.
  */
-export function unownedDisks(
+export function unownedDisks<Disk extends Pick<SharedDisk, "mountPoint">>(
   service: string,
   name: string,
-  disks: readonly SharedDisk[],
+  disks: readonly Disk[],
   config: ClusterConfig,
   remedy: (owner: ResourceConfig) => string,
-): readonly SharedDisk[] {
+): readonly Disk[] {
   const together = (["primaries", "dependents"] as const)
     .flatMap((side) => colocatedUnits(config, [name], side, ({ score }) => score >= INFINITY))
     .flatMap(({ members }) => members.map(({ id }) => id));
@@ -40,8 +42,8 @@ export function unownedDisks(
     );
     if (apart === undefined) return owners.length === 0;
     return abortProcedure(
-      `${service} requires the shared disk ${mountPoint}, which ${apart.id} manages. If they ran ` +
-        `on different nodes, both nodes would mount it. ${remedy(apart)}`,
+      `${service} requires the shared disk ${mountPoint}, which ${apart.id} manages, so they must ` +
+        `run on the same node. ${remedy(apart)}`,
     );
   });
 }
@@ -53,13 +55,48 @@ export function withoutOwnedDisks(
   given: ParsedArgs,
 ): DiscoveredService {
   const { options } = found;
-  const remedy = (owner: ResourceConfig): string => joinAdvice(found, owner, config, given);
+  const remedy = (owner: ResourceConfig): string =>
+    joinAdvice(options, found.doubts.length > 0, owner, config, given);
   const disks = unownedDisks(`${options.service}`, options.name, found.disks, config, remedy);
   return { ...found, disks, options: { ...options, mounts: disks.map(({ unit }) => unit) } };
 }
 
+/** For `hb service add`: aborts if the request leads to a disk that another group mounts. */
+export async function requireNoForeignDisk(
+  request: SetupCommandOptions,
+  config: ClusterConfig,
+  hosts: readonly RootShellHost[],
+  given: ParsedArgs,
+): Promise<void> {
+  const { service, name, stack, stateless, replicated } = request;
+  const managed = mountPointsOf(config.resources);
+  if (service === null || managed.length === 0 || stateless || replicated) return;
+  for (const { device, directory } of stack?.disks ?? []) {
+    const owner = config.resources.find((one) =>
+      mountPointsOf([one]).some((point) => point === directory || one.params["device"] === device)
+    );
+    if (owner === undefined) continue;
+    abortProcedure(
+      `The resource ${owner.id} already manages that disk. ` +
+        joinAdvice(request, false, owner, config, given),
+    );
+  }
+  for (const unit of [...stack?.supports ?? [], service]) {
+    const { reached = [] } = await surveyStorage(unit, hosts, managed);
+    const disks = reached.map((mountPoint) => ({ mountPoint }));
+    unownedDisks(
+      unit,
+      name,
+      disks,
+      config,
+      (owner) => joinAdvice(request, false, owner, config, given),
+    );
+  }
+}
+
 function joinAdvice(
-  { options, doubts }: DiscoveredService,
+  options: SetupCommandOptions,
+  hasDoubts: boolean,
   owner: ResourceConfig,
   { groups, resources }: ClusterConfig,
   given: ParsedArgs,
@@ -72,9 +109,10 @@ function joinAdvice(
   const [vip] = resources.filter(({ id }) => group.members.includes(id))
     .flatMap(ipAddressesAddedByResource).map(({ address }) => address);
   const add = ["hb", "resource", "add", id, `systemd:${options.service}`, "--group", group.name];
-  const isKept = ([name]: readonly [string, unknown]): boolean => !["vip", "name"].includes(name);
+  const isKept = ([name]: readonly [string, unknown]): boolean =>
+    !["vip", "name", "disk"].includes(name);
   const kept = { ...given, values: new Map([...given.values].filter(isKept)) };
-  const data = doubts.length > 0 ? ["--shared-data"] : [];
+  const data = hasDoubts ? ["--shared-data"] : [];
   const command = vip === undefined
     ? shellCommand(add)
     : retype(["hb", "service", "add", "--vip", vip], kept, data);

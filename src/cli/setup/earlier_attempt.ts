@@ -1,107 +1,28 @@
-/** Lets `hb setup` correct the cluster.toml of an attempt that failed. */
-import { parseConfig } from "../../config/mod.ts";
-import {
-  checkKindOf,
-  type ClusterConfig,
-  healthCheckEndpoint,
-  isStorageAgent,
-  linkInterfaceOnNode,
-  type ResourceConfig,
-} from "../../model/mod.ts";
+/**
+ * Lets `hb setup` correct the cluster.toml of an attempt that failed. The first line of a generated
+ * file has a checksum of the rest, so that a repeated command never replaces an edit.
+ */
+import { createHash } from "node:crypto";
+import { checkKindOf, healthCheckEndpoint, type ResourceConfig } from "../../model/mod.ts";
 import { acceptsMissingPage, withoutSuccesses } from "../check/http_statuses.ts";
 import { DEFAULT_CONFIG_PATH } from "../command.ts";
-import type { BackNetwork } from "./back_networks.ts";
-import {
-  generateInitialConfig,
-  HTTP_COMMENT,
-  type InitialConfigNode,
-  REJECTION_COMMENT,
-} from "./first_config.ts";
 import { type RootShellHost, sh } from "../ssh/host.ts";
 import type { ProcedureStep } from "../ssh/procedure.ts";
-import { type ProtectionChoice, withProtection } from "./protection.ts";
-import type { ReadinessKeys } from "./readiness_keys.ts";
 import { checkOfUrl, type SetupCommandOptions } from "./request.ts";
 import { fetchClusterSnapshotViaHost } from "../ssh/cluster_status.ts";
 
-/** The inputs from which `hb setup` generated a cluster.toml. */
-export interface EarlierAttempt {
-  readonly request: SetupCommandOptions;
-  readonly members: readonly InitialConfigNode[];
-  readonly pingNode: string | null;
-  readonly readiness: ReadinessKeys;
-  readonly backNetworks: readonly BackNetwork[];
+const STAMP = /^# Written by hb setup \(checksum \w+\)\.\n/;
+
+export function withChecksum(text: string): string {
+  const body = text.replace(STAMP, "");
+  const checksum = createHash("sha256").update(body).digest("hex").slice(0, 8);
+  return `# Written by hb setup (checksum ${checksum}).\n${body}`;
 }
 
-/** Returns null unless `text` is exactly what `hb setup` writes, so that no edit is ever lost. */
-export function readEarlierAttempt(text: string): EarlierAttempt | null {
-  const { config } = parseConfig(text, DEFAULT_CONFIG_PATH);
-  const link = config?.links[0];
-  if (config === null || link?.kind !== "ucast") return null;
-  const address = config.resources.find(({ id }) => id === "vip");
-  const [vip = "", prefix] = address?.params["address"]?.split("/") ?? [];
-  const service = config.resources.findLast(({ agent }) => agent.class === "systemd");
-  const followed = config.resources.find(({ agent }) => agent.class === "ocf");
-  const request: SetupCommandOptions = {
-    name: config.name,
-    vip,
-    prefix: Number(prefix),
-    service: service?.agent.type ?? followed?.id.replace(/-check$/, "") ?? null,
-    stateless: /^stateless = true/m.test(text),
-    replicated: followed !== undefined,
-    hasOwnQuorum: address?.overlap,
-    mounts: config.resources.flatMap(({ agent }) => isStorageAgent(agent) ? agent.type : []),
-    ...protectionOf(config, text),
-    preferred: config.groups[0]?.prefer[0],
-    check: followed === undefined ? requestedCheckOf(service, text) : {
-      kind: "command",
-      port: 0,
-      command: [followed.params["command"] ?? ""],
-      preflight: address?.preflight,
-    },
-  };
-  const members = config.nodes.map(({ name, witness }): InitialConfigNode => ({
-    name,
-    witness,
-    interface: linkInterfaceOnNode(link, name),
-    address: link.addresses[name] ?? "",
-    prefix: Number(prefix),
-  }));
-  const pingNode = /^\[\[ping\]\]\naddress = "(.*)"$/m.exec(text)?.[1] ?? null;
-  const backNetworks = config.pings.slice(pingNode === null ? 0 : 1).map(({ addresses }, at) => {
-    const back = config.links[at + 1];
-    const ends = back?.kind !== "ucast" ? [] : config.nodes.map(({ name }) => ({
-      name,
-      interface: linkInterfaceOnNode(back, name),
-      address: back.addresses[name] ?? "",
-    }));
-    return { targets: addresses, ends };
-  });
-  const readiness: ReadinessKeys = {
-    preflight: service?.preflight ?? [],
-    compare: service?.compare ?? [],
-    compareExclude: service?.compareExclude ?? [],
-    onDrain: service?.onDrain,
-  };
-  // Release 0.5.0 wrote another comment, and 0.8.0 wrote one for a login prompt.
-  const current = text.replace(/^# hb moves the service after no response .*$/m, HTTP_COMMENT)
-    .replace(new RegExp(`^${REJECTION_COMMENT}\\n(?=status = .* 401]$)`, "m"), "");
-  const generated = generateInitialConfig(request, members, pingNode, readiness, backNetworks);
-  const isValid = parseConfig(generated, DEFAULT_CONFIG_PATH).config !== null;
-  return isValid && withProtection(generated, request) === current
-    ? { request, members, pingNode, readiness, backNetworks }
-    : null;
-}
+export const isUnedited = (text: string): boolean => withChecksum(text) === text;
 
-const protectionOf = ({ fencing }: ClusterConfig, text: string): ProtectionChoice => ({
-  fencing: !fencing.enabled ? "off" : fencing.devices.length > 0 ? "manual" : undefined,
-  data: /^requires = /m.test(text) ? "local" : undefined,
-});
-
-/** @param text the file that contains the resource. */
 export function requestedCheckOf(
   resource: ResourceConfig | undefined,
-  text: string,
 ): SetupCommandOptions["check"] {
   if (resource?.check === undefined) return null;
   const { check } = resource;
@@ -115,8 +36,6 @@ export function requestedCheckOf(
       ? { kind: checkKindOf(check), port: endpoint.port }
       : checkOfUrl(new URL(check.http), check.host, check.insecure ?? false),
     ...check.lookup !== undefined && { lookup: check.lookup },
-    // Earlier releases wrote the address instead of the resource's name.
-    ...!text.includes("[vip]") && { address: endpoint.host },
     ...check.http !== undefined && !acceptsMissingPage(check) && { accepted },
   };
 }

@@ -10,7 +10,7 @@ import { urlOfCheck } from "./first_config.ts";
 import type { RootShellHost } from "../ssh/host.ts";
 import { distinctPorts, readUnitPorts, type ServicePort, tcpPortsOf } from "./listeners.ts";
 import { fitPrefix, listeningAddressesOnPort } from "./network.ts";
-import type { RequestedCheck, SetupRequest } from "./request.ts";
+import { isUsualTlsPort, type RequestedCheck, type SetupRequest } from "./request.ts";
 import { expectationFrom, requestStatuses } from "./seen_status.ts";
 import { getLoadedSystemdUnitOrFail } from "./services.ts";
 
@@ -42,8 +42,9 @@ export async function fitRequest(
   ) {
     return { ...fitted, check: { ...check, accepted: kept.accepted } };
   }
-  const units = await runAllOrAbort(hosts, (host) => host.unit(service));
-  const seen = await requestStatuses(hosts.filter((_, at) => units[at]?.isActive), page);
+  const complete = request.stack?.complete ?? hosts;
+  const units = await runAllOrAbort(complete, (host) => host.unit(service));
+  const seen = await requestStatuses(complete.filter((_, at) => units[at]?.isActive), page);
   const { doubt, ...expected } = await expectationFrom(seen, filesOf(service));
   return { ...fitted, check: { ...check, ...expected }, weakness: fitted.weakness ?? doubt };
 }
@@ -56,7 +57,6 @@ const earlierCheck = (service: string | null, text: string): RequestedCheck | nu
     parseConfig(text, DEFAULT_CONFIG_PATH).config?.resources.find(({ agent }) =>
       agent.type === service
     ),
-    text,
   );
 
 async function fitPortAndKind(
@@ -116,7 +116,7 @@ interface Server {
 }
 
 async function inspectServer(
-  { vip, ports: typed, check }: SetupRequest,
+  { vip, ports: typed, check, stack }: SetupRequest,
   service: string,
   all: readonly RootShellHost[],
 ): Promise<Server> {
@@ -147,7 +147,7 @@ async function inspectServer(
   return {
     ports,
     site: {
-      hosts,
+      hosts: hosts.filter((host) => stack?.complete?.includes(host) ?? true),
       vip,
       ports: onLoopback,
       files: filesOf(service),
@@ -171,6 +171,14 @@ async function chooseCheck(
   if (implied?.kind === "tcp") return { check: implied };
   // A socket on the virtual IP accepts no request before a node has that address.
   if (port === implied?.port && !site.ports.includes(port)) return { check: implied };
+  // The server runs without its disk or its application.
+  if (site.hosts.length === 0) {
+    return {
+      check: port === implied?.port
+        ? implied
+        : { kind: isUsualTlsPort(port) ? "tcp" : "http", port },
+    };
+  }
   const trials = await tryChecks(site);
   io.print([`Trying health checks for ${service}`, ...trials.map(({ text }) => `  ${text}`)]);
   const best = strongestOf(trials);

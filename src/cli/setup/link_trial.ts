@@ -3,36 +3,39 @@
  * each other would start that service on every node, or on none.
  */
 import { shellCommand } from "../../base/mod.ts";
-import { parseConfig } from "../../config/mod.ts";
+import { composeTomlEdits, parseConfig, unsetTomlValue } from "../../config/mod.ts";
 import { asNodeName, type Millis } from "../../model/mod.ts";
 import { DEFAULT_CONFIG_PATH } from "../command.ts";
 import { ExitCode } from "../exit_code.ts";
 import type { CliIo } from "../io.ts";
-import { abortProcedure, parseConfigOrAbort, runAllOrAbort } from "../ssh/failure.ts";
+import {
+  abortProcedure,
+  parseConfigOrAbort,
+  runAllOrAbort,
+  unwrapOrAbort,
+} from "../ssh/failure.ts";
 import type { ProcedureStep } from "../ssh/procedure.ts";
-import { adviseOnMissingLink } from "./back_networks.ts";
-import { readEarlierAttempt } from "./earlier_attempt.ts";
-import { generateInitialConfig } from "./first_config.ts";
+import { adviseOnMissingLink, type BackNetwork } from "./back_networks.ts";
+import { withChecksum } from "./earlier_attempt.ts";
 import type { HostInspectionResult } from "./inventory.ts";
-import { withProtection } from "./protection.ts";
 
 /** It covers the different times that the hosts need to start hb. */
 const LIMIT: Millis = 15_000;
 
 /**
  * A running daemon has the links' ports, so its host takes no part.
- * @param text the cluster.toml. If hb has generated it, a back network's link may fail.
+ * @param text the cluster.toml, which has a link and a ping for each of the `backNetworks`.
  */
 export function planLinkTrial(
   all: readonly HostInspectionResult[],
   io: CliIo,
   text = "",
+  backNetworks: readonly BackNetwork[] = [],
 ): readonly ProcedureStep[] {
   const hosts = all.filter(({ isRunning }) => !isRunning).map(({ host }) => host);
   const command = shellCommand(["hb", "setup", "--test-links", ...hosts.map(({ name }) => name)]);
-  const attempt = readEarlierAttempt(text);
-  const optional = attempt === null ? [] : parseConfigOrAbort(text).links.slice(1);
-  const isUnused = all.every(({ isRunning, hasState }) => !isRunning && !hasState);
+  const { links = [], pings = [] } = backNetworks.length === 0 ? {} : parseConfigOrAbort(text);
+  const optional = links.slice(1);
   return hosts.length < 2 ? [] : [{
     where: "cluster",
     what: "test each link in both directions",
@@ -43,15 +46,14 @@ export function planLinkTrial(
         optional.some(({ name }) => line.includes(` on ${name}: `));
       if (!lines.every(isOptional)) abortProcedure(lost);
       lines.forEach((line) => io.printError(`Warning: ${line}`));
-      if (attempt === null || !isUnused || lines.length === 0) return;
+      if (lines.length === 0) return;
       // A back network's ping must not stay without its link.
-      const { request, members, pingNode, readiness, backNetworks } = attempt;
       const failed = backNetworks.filter((_, at) => lost.includes(` on ${optional[at]?.name}: `));
-      const kept = backNetworks.filter((one) => !failed.includes(one));
-      const reduced = withProtection(
-        generateInitialConfig(request, members, pingNode, readiness, kept),
-        request,
-      );
+      const edits = failed.map((one) => backNetworks.indexOf(one)).reverse().flatMap((at) => [
+        unsetTomlValue(["link", at + 1]),
+        unsetTomlValue(["ping", pings.length - backNetworks.length + at]),
+      ]);
+      const reduced = withChecksum(unwrapOrAbort(composeTomlEdits(edits)(text)));
       await runAllOrAbort(hosts, (host) => host.write(DEFAULT_CONFIG_PATH, reduced, "600"));
       failed.forEach((one) => io.printError(adviseOnMissingLink(one)));
     },

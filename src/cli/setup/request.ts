@@ -12,6 +12,9 @@ import {
 import type { CommandOption, ParsedArgs } from "../command.ts";
 import { FENCING_OPTIONS, type FencingChoice, readFencing } from "./fencing/options.ts";
 import { type ServicePort, tcpPortsOf } from "./listeners.ts";
+import type { ReadinessKeys } from "./readiness_keys.ts";
+import { readStack, type Stack, tierOf } from "./stack/request.ts";
+import type { SurveyedStack } from "./stack/survey.ts";
 
 export interface SetupCommandOptions extends FencingChoice {
   /** The name of the cluster, which is also used for its resource group. */
@@ -21,7 +24,13 @@ export interface SetupCommandOptions extends FencingChoice {
   readonly vipName?: string;
   /** The prefix length of the virtual IP, or null to use that of the nodes' subnet. */
   readonly prefix: number | null;
+  /** In a stack, the front. */
   readonly service: string | null;
+  readonly stack?: SurveyedStack;
+  /** The supports of the stack, as the hosts allow them. */
+  readonly supports?: readonly Support[];
+  /** The disks of the group that the service joins. */
+  readonly groupDisks?: readonly { readonly directory: string }[];
   readonly stateless: boolean;
   /** hb manages only the virtual IP, which follows the check. */
   readonly replicated?: boolean;
@@ -36,6 +45,11 @@ export interface SetupCommandOptions extends FencingChoice {
   /** The first active node. The default is the first host. */
   readonly preferred?: string;
   readonly check: RequestedCheck | null;
+}
+
+export interface Support {
+  readonly options: SetupCommandOptions;
+  readonly readiness: ReadinessKeys;
 }
 
 export interface SetupRequest extends SetupCommandOptions {
@@ -78,8 +92,6 @@ export interface RequestedCheck {
   readonly address?: string;
   /** Set by `resolveCheck`. */
   readonly command?: readonly string[];
-  /** The virtual IP's preflight in the file of an earlier attempt by a release up to 0.9.0. */
-  readonly preflight?: readonly string[];
   readonly user?: string;
   /** The details of an HTTP check that `--url` specifies. The path includes the query. */
   readonly page?: { readonly scheme: string; readonly path: string; readonly host?: string };
@@ -121,7 +133,13 @@ export const SERVICE_OPTIONS: readonly CommandOption[] = [
     name: "service",
     value: "UNIT",
     many: true,
-    help: "The systemd unit that runs with the virtual IP",
+    help: "A systemd service or timer that runs with the virtual IP; repeatable",
+  },
+  {
+    name: "disk",
+    value: "DEVICE:DIRECTORY",
+    many: true,
+    help: "A shared disk with the services' data; repeatable",
   },
   { name: "stateless", help: "Run the service on every node, and move only the virtual IP" },
   { name: "replicated", help: "Move only the virtual IP, and never start or stop the service" },
@@ -153,27 +171,26 @@ export function parseSetupRequest(
   given: ParsedArgs,
 ): Result<SetupRequest, string | readonly string[]> {
   const { values, lists, flags } = given;
-  const repeated = [...lists].find(([name, all]) =>
-    name !== "port" && !FENCING_OPTIONS.some((one) => one.name === name) && all.length > 1
-  );
+  const repeatable = ["port", "service", "disk", ...FENCING_OPTIONS.map(({ name }) => name)];
+  const repeated = [...lists].find(([name, all]) => !repeatable.includes(name) && all.length > 1);
   if (repeated !== undefined) return refuse(`specify --${repeated[0]} only once`);
   const typed = values.get("vip") ?? "";
   if (parseIpNetwork(typed) === null || typed.includes("%")) {
     return refuse("specify the virtual IP, as in --vip 192.168.1.100");
   }
   const [address = "", prefix] = typed.split("/");
-  const service = values.get("service")?.replace(/\.service$/, "") ?? null;
-  if (service !== null && !/^\w[\w.@:-]*$/.test(service)) {
-    return refuse(`invalid systemd unit ${JSON.stringify(service)}`);
-  }
-  const layout = readLayout(service, flags);
+  const units = readStack(given);
+  if (!units.ok) return units;
+  const { service, stack } = units.value;
+  const layout = readLayout(service, stack, flags);
   if (!layout.ok) return layout;
   const protection = readProtection(given);
   if (!protection.ok) return protection;
   const vip = address.includes(":") ? canonicalIpv6(address) : address;
   const ports = readPorts(lists.get("port") ?? []);
   if (!ports.ok) return ports;
-  const [url, kind, insecure] = [values.get("url"), values.get("check"), flags.has("insecure")];
+  const [url, insecure] = [values.get("url"), flags.has("insecure")];
+  const kind = values.get("check") ?? (tierOf(service ?? "") === "timer" ? "none" : undefined);
   if (url !== undefined && (service === null || kind !== undefined)) {
     return refuse("--url requires --service, and replaces --check");
   }
@@ -203,6 +220,7 @@ export function parseSetupRequest(
     vip,
     prefix: prefix === undefined ? null : Number(prefix),
     service,
+    stack,
     ...layout.value,
     ...protection.value,
     check: check.value,
@@ -238,6 +256,7 @@ export function readProtection(
 
 function readLayout(
   service: string | null,
+  stack: Stack | undefined,
   flags: ParsedArgs["flags"],
 ): Result<
   Pick<SetupCommandOptions, "stateless" | "replicated" | "acceptsLag">,
@@ -245,14 +264,18 @@ function readLayout(
 > {
   const given = DATA_FLAGS.find((one) => flags.has(one));
   if (given !== undefined && service === null) return refuse(`--${given} requires --service`);
-  const known = knownServiceOf(service ?? "");
-  const problem = given === "stateless" && known?.kind === "data"
-    ? "stores data, so it is not stateless"
-    : given === "replicated" && known?.promotion !== undefined
-    ? "accepts writes on only one replica, which --replicated cannot recognize"
-    : null;
-  if (problem !== null) {
-    return refuse([`${service} ${problem}.`, ...dataChoices(service ?? "")]);
+  if (stack?.disks.length && given !== undefined && given !== "shared-data") {
+    return refuse(`--disk runs the services on one node at a time; omit --${given}`);
+  }
+  if (stack && given === "replicated") return refuse("--replicated takes only one --service");
+  for (const unit of [service ?? "", ...stack?.supports ?? []]) {
+    const known = knownServiceOf(unit);
+    const problem = given === "stateless" && known?.kind === "data"
+      ? "stores data, so it is not stateless"
+      : given === "replicated" && known?.promotion !== undefined
+      ? "accepts writes on only one replica, which --replicated cannot recognize"
+      : null;
+    if (problem !== null) return refuse([`${unit} ${problem}.`, ...dataChoices(unit)]);
   }
   return ok({
     stateless: given === "stateless",
@@ -268,7 +291,7 @@ function dataChoices(service: string): readonly string[] {
     guide === undefined
       ? `- If ${service} replicates its data itself, use --replicated. hb then moves only the address.`
       : `- If ${service} replicates its data, make it a promotable clone (docs/operate/${guide}).`,
-    "- If its data can be on shared storage or DRBD, put it there, and omit the option.",
+    "- If its data can be on a shared disk, use --disk DEVICE:DIRECTORY instead.",
     "- If each node may serve its own data, as with a read-only copy, use --local-data.",
   ];
 }
@@ -346,7 +369,7 @@ function readCheck(
 const USUAL_PORTS = { http: 80, smtp: 25 } as const;
 
 /** The check in a known service's own protocol. Another port may speak TLS, and gets none. */
-function ownCheckOf(
+export function ownCheckOf(
   service: string,
   typed: readonly ServicePort[],
   firstTcp: number | undefined,

@@ -1,5 +1,10 @@
 /** Returns the hosts to their former service and firewall after a failed `hb setup`. */
-import { type ClusterConfig, isBuiltIn, statelessResourcesOf } from "../../model/mod.ts";
+import {
+  type ClusterConfig,
+  isBuiltIn,
+  isDiskAgent,
+  statelessResourcesOf,
+} from "../../model/mod.ts";
 import { runAllOrAbort } from "../ssh/failure.ts";
 import type { RootShellHost } from "../ssh/host.ts";
 import type { ProcedureStep } from "../ssh/procedure.ts";
@@ -22,10 +27,12 @@ export class Rollback {
     const starts = this.provisions.flatMap(({ start }) => start);
     const hadDaemon = this.hosts.some((one) => one.isRunning || one.isEnabled || one.hasState);
     let isWithdrawn = !hadDaemon && starts.every(({ state }) => state === "planned");
+    const mounts = this.config.resources.filter(({ agent }) => isDiskAgent(agent))
+      .map(({ params }) => `mount ${params["device"]} on ${params["directory"]} on one node`);
     const services = await undoHandovers(
       this.provisions.flatMap(({ release }) => release),
       async () => isWithdrawn = !hadDaemon && !this.hasJoined && await this.#withdraw(starts),
-      "run systemctl disable --now hb on every node",
+      ["run systemctl disable --now hb on every node", ...mounts].join(", and "),
     );
     // Daemons that remain need their heartbeats.
     return [...services, ...isWithdrawn ? await closeOpenedPorts(begun) : []];

@@ -21,11 +21,12 @@ import {
   pingLines,
 } from "./back_networks.ts";
 import { findBackend, planBackend } from "./backend_add.ts";
-import { discoverService, requestedResources } from "./choose_config.ts";
-import { withoutOwnedDisks } from "./disk_owners.ts";
+import { requestedResources } from "./choose_config.ts";
+import { discoverService } from "./discovery.ts";
+import { requireNoForeignDisk, withoutOwnedDisks } from "./disk_owners.ts";
 import { abortProcedure, parseConfigOrAbort, runAllOrAbort } from "../ssh/failure.ts";
 import { fitRequest } from "./fit_request.ts";
-import { deadtimeFor, generateServiceTables, resourceNameOf } from "./first_config.ts";
+import { deadtimeFor, generateServiceTables, membersOf, resourceNameOf } from "./first_config.ts";
 import { undoHandovers } from "./handover.ts";
 import { collectHostInventory, type HostInspectionResult } from "./inventory.ts";
 import {
@@ -37,6 +38,7 @@ import {
 } from "./local_cluster.ts";
 import { abortIfVirtualIpsInUse, requireAddressInSubnet } from "./network.ts";
 import { abortIfVirtualIpsAreClaimed } from "./other_managers.ts";
+import { Obstacles } from "./obstacles.ts";
 import { closeOpenedPorts } from "./ports.ts";
 import { protect, type Protection } from "./protection.ts";
 import {
@@ -60,6 +62,7 @@ import {
   planShorterStops,
   resourceOfVirtualIp,
 } from "./services.ts";
+import { surveyStack } from "./stack/survey.ts";
 import { hasNodeJoinedCluster } from "./verify.ts";
 
 export const serviceAddCommand: Command = {
@@ -128,7 +131,7 @@ async function planAddition(
   io: CliIo,
 ): Promise<ProcedurePlan> {
   const cluster = await fetchClusterStatusConfigAndKeys(given, io);
-  const further = asFurtherAddress(typed, cluster, given);
+  const further = typed.stack ? null : asFurtherAddress(typed, cluster, given);
   if (further !== null) {
     if (!further.exists) requireRoom(further.site ? [] : [further.name, further.vipName], cluster);
     return await planAddress(further, cluster, await inspectNodes(cluster, connect), given, io);
@@ -138,11 +141,13 @@ async function planAddition(
   const isResumed = isAdded({ ...typed, check: null });
   const backend = isResumed ? null : asBackend(typed, cluster.config, given);
   if (backend !== null) {
-    if (findBackend(backend, cluster) === undefined) {
+    const isNew = findBackend(backend, cluster) === undefined;
+    if (isNew) {
       requireNewService(backend, cluster.config);
-      requireRoom([resourceNameOf(backend)], cluster);
+      requireRoom(Object.values(membersOf(backend)).flat(), cluster);
     }
     const hosts = (await inspectNodes(cluster, connect)).map(({ host }) => host);
+    if (isNew) await requireNoForeignDisk(backend, cluster.config, hosts, given);
     return await planBackend(backend, cluster, hosts, given, io);
   }
   if (!isResumed) requireOwnGroup(typed, cluster);
@@ -153,17 +158,23 @@ async function planAddition(
     (host) => abortIfVirtualIpsAreClaimed(host, [typed.vip]),
   );
   const earlier = isResumed ? { text: cluster.text, hasStarted: true } : null;
-  const request = await fitRequest(typed, hosts, earlier, io);
+  if (!isResumed) await requireNoForeignDisk(typed, cluster.config, hosts, given);
+  const obstacles = new Obstacles();
+  const surveyed = await surveyStack(typed, hosts, obstacles);
+  const request = await obstacles.require(() => fitRequest(surveyed, hosts, earlier, io));
   if (isResumed && !isAdded(request)) requireOwnGroup(request, cluster);
   const { text, steps: fenceTests } = isResumed
     ? { text: cluster.text, steps: [] }
-    : await appendService(request, cluster, nodes, given, io);
+    : await obstacles.require(() => appendService(request, cluster, nodes, obstacles, given, io));
   const config = parseConfigOrAbort(text);
   const { members = [] } = config.groups.find(({ name }) => name === request.name) ?? {};
   const disks = config.resources.filter(({ id, agent }) =>
     members.includes(id) && isStorageAgent(agent)
   );
-  const own = restrictTo([...requestedResources(request, config) ?? [], ...disks], config);
+  const own = restrictTo(
+    [...new Set([...requestedResources(request, config) ?? [], ...disks])],
+    config,
+  );
   const stops = isResumed ? [] : await runAllOrAbort(hosts, (host) => planShorterStops(host, own));
   const release = (await runAllOrAbort(
     hosts,
@@ -191,7 +202,14 @@ async function planAddition(
     asks: showsPlan(given),
   }, io);
   return {
-    phases: [fenceTests, service.preparation, stops.flat(), release, commit],
+    phases: [
+      isResumed ? [] : request.stack?.trials ?? [],
+      fenceTests,
+      service.preparation,
+      stops.flat(),
+      release,
+      commit,
+    ],
     advice: service.advice,
     // A commit that reports a failure may still take effect.
     recover: async (begun) => {
@@ -242,10 +260,17 @@ function requireOwnGroup(request: SetupRequest, cluster: ClusterStatusConfigAndK
     );
   }
   requireNewService(request, cluster.config);
-  requireRoom([name, vipName, resourceNameOf(request)], cluster);
+  requireRoom(
+    [name, vipName, resourceNameOf(request), ...Object.values(membersOf(request)).flat()],
+    cluster,
+  );
 }
 
-function requireNewService({ service }: SetupRequest, config: ClusterConfig): void {
+function requireNewService({ service, stack }: SetupRequest, config: ClusterConfig): void {
+  for (const unit of stack?.supports ?? []) {
+    const { id } = resourceOfService(config, unit) ?? {};
+    if (id !== undefined) abortProcedure(`The resource ${id} already manages ${unit}; omit it`);
+  }
   const manager = resourceOfService(config, service);
   if (manager === undefined) return;
   abortProcedure(
@@ -290,6 +315,7 @@ async function appendService(
   request: SetupRequest,
   { text, config, snapshot }: ClusterStatusConfigAndKeys,
   nodes: Nodes,
+  obstacles: Obstacles,
   given: ParsedArgs,
   io: CliIo,
 ): Promise<Protection> {
@@ -313,8 +339,13 @@ async function appendService(
     generateServiceTables(options, { name: first.host.name, prefix }, readiness),
   ].join("\n");
   const existing = config.resources.map(({ id }) => id);
-  const draft = { text: text.replace(/\n?$/, "\n") + tables, doubts, existing };
+  const draft = {
+    text: text.replace(/\n?$/, "\n") + tables,
+    doubts: obstacles.takeRepairs(doubts),
+    existing,
+  };
   const added = await protect(draft, options, hosts, given, io);
+  obstacles.abortIfAny();
   printTables(tables, [...notes, ...added.notes], given, io);
   const deadtime = deadtimeFor(options);
   if ((parseDurationMillis(deadtime) ?? 0) > config.deadtime) {

@@ -58,6 +58,9 @@ export interface ServicePlan {
   readonly printAdvice: () => void;
 }
 
+/** A proxy answers this on a standby that lacks the application. */
+const BAD_GATEWAY = 502;
+
 export async function planService(
   {
     request,
@@ -91,7 +94,12 @@ export async function planService(
       ({ host }) => checkService(host, target, resource),
     );
   }
-  const planCurrentPorts = () => planPorts(nodes, config, request.ports, request.unnamedPort);
+  // Clients do not reach a support.
+  const reached = config.resources.filter(({ agent }) =>
+    !request.stack?.supports.includes(agent.type)
+  );
+  const planCurrentPorts = () =>
+    planPorts(nodes, { ...config, resources: reached }, request.ports, request.unnamedPort);
   const ports = await planCurrentPorts();
   const isConfirmed = hasOtherSteps || ports.steps.length > 0;
   const finishPorts = announcePorts(ports, planCurrentPorts, isConfirmed, io);
@@ -102,7 +110,7 @@ export async function planService(
     if (differences.length > 0 && isStarting) return true;
     const host = runners.filter(({ name }) => name === node);
     const [seen] = target.check?.http ? await requestStatuses(host, target.check) : [];
-    return PAGE_ERRORS.includes(seen?.status ?? 0);
+    return [...PAGE_ERRORS, BAD_GATEWAY].includes(seen?.status ?? 0);
   };
   // The status shows this only for a service that keeps running on the standby.
   const lacking = request.stateless ? undefined : request.check?.lacking;

@@ -13,7 +13,9 @@ import {
   healthCheckEndpoint,
   isStorageAgent,
   knownServiceOf,
+  mountPointsOf,
   type ResourceConfig,
+  serviceKindOf,
   statelessResourcesOf,
   WEB_SERVERS,
 } from "../../model/mod.ts";
@@ -100,13 +102,30 @@ export async function planDisablingSystemdUnits(
     if (unit.isActive) {
       await checkPreflight(host, resource, mustStop, vips);
       const excused = mayLackPage ? PAGE_ERRORS : [];
-      await checkPage(host, resource, awaitsFiles ? null : endpoint, excused);
+      if (!awaitsFiles && await hasEarlierMembers(host, resource, config)) {
+        await checkPage(host, resource, endpoint, excused);
+      }
     }
     return unit.isEnabled || (unit.isActive && mustStop)
       ? [new Handover(host, unit, !mustStop)]
       : [];
   });
   return handovers.flat();
+}
+
+/** False if the host lacks a disk or service that precedes the resource in its group. */
+async function hasEarlierMembers(
+  host: RootShellHost,
+  { id }: ResourceConfig,
+  { groups, resources }: ClusterConfig,
+): Promise<boolean> {
+  const { members = [] } = groups.find((group) => group.members.includes(id)) ?? {};
+  const earlier = resources.filter((one) => members.slice(0, members.indexOf(id)).includes(one.id));
+  // systemctl takes a directory for its mount unit.
+  const units = earlier.flatMap((one) =>
+    one.agent.class === "systemd" ? [one.agent.type] : mountPointsOf([one])
+  );
+  return (await runAllOrAbort(units, (name) => host.unit(name))).every(({ isActive }) => isActive);
 }
 
 /** Returns the handovers that a failed command has undone on a host whose hb manages the units. */
@@ -237,7 +256,10 @@ async function checkPort(
   host.fail(
     `${unit.name} is running but would not accept connections to ${vip} port ${port}` +
       `${others && `; it listens on ${others}`}. Correct the port, or make the service listen on ` +
-      `all ${vip.includes(":") ? "IPv6 " : ""}addresses`,
+      `all ${vip.includes(":") ? "IPv6 " : ""}addresses` +
+      (serviceKindOf(unit.name) === "data"
+        ? ". If only a local application uses it, add that with another --service"
+        : ""),
   );
 }
 

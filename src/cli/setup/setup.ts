@@ -6,7 +6,7 @@ import { type ExitCode, printUsageError } from "../exit_code.ts";
 import { formatAlignedTable } from "../help/help.ts";
 import type { CliIo } from "../io.ts";
 import { chooseConfig, withRunningDefaultName } from "./choose_config.ts";
-import { planCheckCorrection, readEarlierAttempt } from "./earlier_attempt.ts";
+import { isUnedited, planCheckCorrection, withChecksum } from "./earlier_attempt.ts";
 import { parseConfigOrAbort, runAllOrAbort } from "../ssh/failure.ts";
 import { FENCING_OPTIONS } from "./fencing/options.ts";
 import { fitRequest } from "./fit_request.ts";
@@ -15,6 +15,7 @@ import type { RootShellHost } from "../ssh/host.ts";
 import { inspectSetupHost } from "./inventory.ts";
 import { planLinkTrial, runLinkTrial } from "./link_trial.ts";
 import { abortIfVirtualIpsInUse } from "./network.ts";
+import { Obstacles } from "./obstacles.ts";
 import { abortIfVirtualIpsAreClaimed } from "./other_managers.ts";
 import {
   printTables,
@@ -37,6 +38,7 @@ import {
 } from "./request.ts";
 import { Rollback } from "./rollback.ts";
 import { planService } from "./service_plan.ts";
+import { surveyStack } from "./stack/survey.ts";
 import { awaitNodesJoined } from "./verify.ts";
 import { fetchClusterSnapshotViaHost } from "../ssh/cluster_status.ts";
 
@@ -51,15 +53,15 @@ export const setupCommand: Command = {
     "hb checks all hosts, shows its plan and asks for confirmation. It then installs itself,\n" +
     "writes cluster.toml and a shared key, opens the ports in firewalld, starts the cluster and\n" +
     "tests the service through the virtual IP. The service must already be installed.\n\n" +
-    "hb copies no data, so choose by where the service's data lives:\n" +
+    "For services with data on a shared disk, give --disk and each --service. hb mounts the disk,\n" +
+    "starts databases, applications, the web server, the virtual IP and timers in that order, and\n" +
+    "needs --fencing. The options for the port and the check apply to the last service.\n\n" +
+    "hb copies no data. If it is not on a shared disk, choose by where it lives:\n" +
     "  nowhere, or on each node   --stateless     the service runs on every node\n" +
     "  the service replicates it  --replicated    hb moves only the virtual IP\n" +
-    "  on shared storage          --shared-data   the service runs on one node at a time\n\n" +
+    "  on a share or elsewhere    --shared-data   the service runs on one node at a time\n\n" +
     "With --replicated, hb reads the replication of MariaDB and MySQL. For another service, add\n" +
     "--local-data to accept that a move may lose writes.\n\n" +
-    "A web server, proxy or DNS server needs no option, nor does a known service whose data hb\n" +
-    "finds on shared storage. A service that must run once also needs fencing: start with\n" +
-    "--fencing manual, and add the real devices with hb fence add.\n\n" +
     "Without --port, hb reads the ports of the running service. For a web server or proxy, it\n" +
     "chooses the strongest health check that passes.\n\n" +
     "hb opens the ports of --port and --url, or else the service's usual port. It opens another\n" +
@@ -73,6 +75,10 @@ export const setupCommand: Command = {
     {
       args: "node1 node2 --vip 192.168.1.100 --service nginx --stateless",
       purpose: "Cluster nginx",
+    },
+    {
+      args: "a b --vip 10.0.0.9 --disk /dev/sdb:/srv/data --service mariadb --service nginx",
+      purpose: "Cluster an application with its database and disk",
     },
     {
       args: "a b --vip 10.0.0.9 --service nginx --url https://example.org/ --insecure",
@@ -161,31 +167,41 @@ async function planSetup(
   io: CliIo,
 ): Promise<ProcedurePlan> {
   const all = await runAllOrAbort(hosts, inspectSetupHost);
-  await runAllOrAbort(
-    hosts,
-    (host) => abortIfVirtualIpsAreClaimed(host, [typed.vip]),
+  const runners = hosts.filter((host) => host !== witness);
+  const obstacles = new Obstacles();
+  await obstacles.attempt(() =>
+    runAllOrAbort(hosts, (host) => abortIfVirtualIpsAreClaimed(host, [typed.vip]))
   );
   const earlier = all.find(({ configText }) => configText !== null)?.configText;
   const hasStarted = all.some((one) => one.isRunning || one.hasState);
-  const request = await fitRequest(
-    given.values.has("name") ? typed : { ...typed, ...withRunningDefaultName(typed, all) },
-    hosts.filter((host) => host !== witness),
-    earlier ? { text: earlier, hasStarted } : null,
-    io,
+  const named = given.values.has("name")
+    ? typed
+    : { ...typed, ...withRunningDefaultName(typed, all) };
+  const surveyed = await surveyStack(named, runners, obstacles);
+  const request =
+    await obstacles.attempt(() =>
+      fitRequest(surveyed, runners, earlier ? { text: earlier, hasStarted } : null, io)
+    ) ?? surveyed;
+  const { origin, notes = [], backNetworks, ...draft } = await obstacles.require(() =>
+    chooseConfig(request, all, witness, io)
   );
-  const { origin, notes = [], ...draft } = await chooseConfig(request, all, witness, io);
   if (hasStarted) requireChosenFencing(draft.text, request);
-  const { text, notes: protection, steps: fenceTests } = hasStarted
-    ? { text: draft.text, notes: [], steps: [] }
-    : await protect({ doubts: [], ...draft }, request, hosts, given, io);
+  const doubts = obstacles.takeRepairs(draft.doubts ?? []);
+  const { text: chosen, notes: protection, steps: fenceTests } = !hasStarted &&
+      await obstacles.attempt(() => protect({ ...draft, doubts }, request, hosts, given, io)) ||
+    { text: draft.text, notes: [], steps: [] };
+  const text = origin === "new" ? withChecksum(chosen) : chosen;
   const config = parseConfigOrAbort(text);
-  const keys = await reuseOrGenerateKeysFile(hosts, config.keysFile, io);
-  const provisions = await runAllOrAbort(all, async (inventory) => {
-    if (inventory === all[0] && !all.some(({ isRunning }) => isRunning)) {
-      await abortIfVirtualIpsInUse([request.vip], inventory.host);
-    }
-    return await planHostProvisioning(inventory, { text, config, keys }, { mayLackPage: true });
-  });
+  const keys = await obstacles.require(() => reuseOrGenerateKeysFile(hosts, config.keysFile, io));
+  const provisions = await obstacles.require(() =>
+    runAllOrAbort(all, async (inventory) => {
+      if (inventory === all[0] && !all.some(({ isRunning }) => isRunning)) {
+        await abortIfVirtualIpsInUse([request.vip], inventory.host);
+      }
+      return await planHostProvisioning(inventory, { text, config, keys }, { mayLackPage: true });
+    })
+  );
+  obstacles.abortIfAny();
   // Print cluster.toml only if it was just generated, because an existing file may contain
   // passwords.
   if (origin === "existing") io.print(`Keeping the existing ${DEFAULT_CONFIG_PATH}`);
@@ -196,7 +212,7 @@ async function planSetup(
   const [installation = [], ...takeover] = groupStepsIntoPhases(provisions);
   const steps = [
     installation,
-    planLinkTrial(all, io, text),
+    planLinkTrial(all, io, text, backNetworks),
     fenceTests,
     ...takeover,
     origin === "live" ? [planCheckCorrection(hosts[0] as RootShellHost, text)] : [],
@@ -208,7 +224,7 @@ async function planSetup(
     nodes: all.filter(({ host }) => host !== witness),
     hosts,
     hasNewCheck: origin !== "existing",
-    adoptsFiles: !isManaged && (origin === "new" || readEarlierAttempt(text) !== null),
+    adoptsFiles: !isManaged && isUnedited(text),
     isManaged,
     hasOtherSteps: steps.flat().length > 0,
     remedy: "repeat the command with --port, --check, --url or --insecure",
@@ -216,7 +232,7 @@ async function planSetup(
   }, io);
   const rollback = new Rollback(all, provisions, config);
   return {
-    phases: [service.preparation, ...steps],
+    phases: [hasStarted ? [] : request.stack?.trials ?? [], service.preparation, ...steps],
     advice: service.advice,
     recover: rollback.run,
     finish: async (timeout) => {

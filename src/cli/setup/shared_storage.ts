@@ -5,9 +5,14 @@
  * a unit that requires it, but never unmounts it, so it must be a resource of its own.
  */
 import { readUnitStorage, type RequiredMount, type UnitStorage } from "../../host/mod.ts";
-import { type DataMismatch, findDataMismatch, REQUIRED_MOUNT } from "../../model/mod.ts";
+import {
+  type DataMismatch,
+  findDataMismatch,
+  isOnSharedStorage,
+  REQUIRED_MOUNT,
+} from "../../model/mod.ts";
 import { runAllOrAbort } from "../ssh/failure.ts";
-import type { RootShellHost } from "../ssh/host.ts";
+import { type RootShellHost, sh } from "../ssh/host.ts";
 
 export type Sharing = "shared" | "local" | "unknown";
 
@@ -24,7 +29,11 @@ export interface ServiceStorage {
   /** A proven difference between two nodes, as their daemons would report it. */
   readonly mismatch?: DataMismatch;
   /** A mount that holds the data on one node only, and that the unit does not require. */
-  readonly loneMount?: { readonly mountPoint: string; readonly node: string };
+  readonly loneMount?: Readonly<Record<"mountPoint" | "node" | "device", string>>;
+  /** The mount points on shared storage to which its settings lead. */
+  readonly reached?: readonly string[];
+  /** The local directories that the unit names, if it names none on shared storage. */
+  readonly ownDirectories?: readonly string[];
 }
 
 /** @param managed the mount points that the configuration provides. */
@@ -39,7 +48,17 @@ export async function surveyStorage(
       node: host.name,
     }));
     const mismatch = findMismatch(unit, nodes);
-    return { ...compare(nodes, hosts), mismatch, loneMount: findLoneMount(nodes, managed) };
+    const named = nodes.flatMap(({ survey }) => survey?.paths ?? []);
+    const own = named.some(isOnSharedStorage)
+      ? []
+      : named.filter((one) => !one.isAuxiliary && one.setting !== "WorkingDirectory");
+    return {
+      ...compare(nodes, hosts),
+      mismatch,
+      loneMount: await findLoneMount(nodes, hosts, managed),
+      reached: named.filter(isOnSharedStorage).map(({ mountPoint }) => mountPoint),
+      ownDirectories: [...new Set(own.map(({ path }) => path))],
+    };
   };
   const first = await survey();
   // The active node may have written the superblock between the nodes' readings.
@@ -61,15 +80,22 @@ function findMismatch(unit: string, nodes: readonly NodeStorage[]): DataMismatch
 /** The hosts may differ in these partitions. */
 const OF_HOST = /^\/(var|home|usr|opt)?$/;
 
-function findLoneMount(
+async function findLoneMount(
   nodes: readonly NodeStorage[],
+  hosts: readonly RootShellHost[],
   managed: readonly string[],
-): ServiceStorage["loneMount"] {
+): Promise<ServiceStorage["loneMount"]> {
   const all = nodes.flatMap(({ places, node }) => places.map((place) => ({ ...place, node })));
-  return all.find(({ storage, mountPoint, node }) =>
+  const lone = all.find(({ storage, mountPoint, node }) =>
     storage === "local" && !OF_HOST.test(mountPoint) && !managed.includes(mountPoint) &&
     all.every((other) => other.node === node || other.mountPoint !== mountPoint)
   );
+  const host = hosts.find(({ name }) => name === lone?.node);
+  if (lone === undefined || host === undefined) return undefined;
+  const source = await host.run(
+    sh`findmnt -nv -o SOURCE --mountpoint ${lone.mountPoint} | tail -n 1`,
+  );
+  return { ...lone, device: source.trim() || "DEVICE" };
 }
 
 function compare(nodes: readonly UnitStorage[], hosts: readonly RootShellHost[]): ServiceStorage {

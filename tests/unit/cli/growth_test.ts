@@ -6,7 +6,7 @@ import { backNetwork, firewalld, listening, type ShellReplies } from "./fake_she
 import { runWithHosts as run } from "./run_with_hosts.ts";
 import { hb } from "./simulated_cluster.ts";
 import { hasWorkingLink } from "../../../src/cli/setup/back_networks.ts";
-import { joinGroup } from "../../../src/cli/setup/backend_add.ts";
+import { joinGroup } from "../../../src/cli/setup/stack/join.ts";
 import { parseConfigOrAbort } from "../../../src/cli/ssh/failure.ts";
 import { TWO_NODES } from "../../support/cluster_config.ts";
 

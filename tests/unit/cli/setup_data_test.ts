@@ -96,7 +96,7 @@ Deno.test("hb setup accepts no option that its survey contradicts, and prints th
     [
       "mariadb --shared-data",
       [host(DATA, "mounted /srv/db xfs"), LOCAL],
-      /add RequiresMountsFor=\/srv\/db under \[Unit\]\.\nNothing/,
+      /repeat the command with --disk \/dev\/sdb:\/srv\/db\nNothing/,
     ],
   ] as const;
   for (const [options, hosts, problem] of cases) {

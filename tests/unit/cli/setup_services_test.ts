@@ -2,7 +2,6 @@
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { ok } from "../../../src/base/mod.ts";
 import { main } from "../../../src/cli/mod.ts";
-import { readEarlierAttempt } from "../../../src/cli/setup/earlier_attempt.ts";
 import { fakeIo } from "./fake_io.ts";
 import { DNS_SERVICE, execStart, fakeShell, firewalld, type ShellReplies } from "./fake_shell.ts";
 
@@ -318,9 +317,6 @@ Deno.test("with --replicated, hb setup requires a writable MariaDB, or warns tha
     assertStringIncludes(output, `prefer = ["${preferred}"]`);
     assertEquals(/command = .*read_only/.test(output), isStrict, output);
     assertEquals(output.includes("does not test the replication"), !isStrict);
-    // Without the strict checks, this is the file of 0.5.0.
-    const file = /# Change this file[^]*level = 9\n/.exec(output)![0].replaceAll(/^ +/gm, "");
-    assert(readEarlierAttempt(file.replaceAll(/"(node\d)" =/g, "$1 =")) !== null, file);
   }
 });
 

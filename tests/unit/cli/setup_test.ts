@@ -11,7 +11,6 @@ import {
   type InitialConfigNode,
 } from "../../../src/cli/setup/first_config.ts";
 import { backendsIn } from "../../../src/cli/setup/back_networks.ts";
-import { readEarlierAttempt } from "../../../src/cli/setup/earlier_attempt.ts";
 import { NO_READINESS_KEYS } from "../../../src/cli/setup/readiness_keys.ts";
 import { guaranteesOf, parseConfig, summarizeGuarantee } from "../../../src/config/mod.ts";
 import { ok } from "../../../src/base/mod.ts";
@@ -263,7 +262,11 @@ Deno.test("hb setup and hb node reject invalid arguments", async () => {
     [`${VIP} --replicated`, "requires --service"],
     [`${WEB} --port 80,`, "from 1 to 65535"],
     [`${WEB} --port 65536`, "from 1 to 65535"],
-    [`${WEB} --service httpd`, "only once"],
+    [`${WEB} --vip 192.168.1.101`, "only once"],
+    [`${WEB} --disk /dev/sdb`, "DEVICE:DIRECTORY"],
+    [`${WEB} --disk /dev/sdb:/var/lib`, "hide hb's own files"],
+    [`${WEB} --disk /dev/sdb:/srv --stateless`, "omit --stateless"],
+    [`${WEB} --service mariadb --stateless`, "mariadb stores data"],
   ] as const;
   for (const [line, text] of cases) await expect(64, line, text);
 });
@@ -293,21 +296,6 @@ Deno.test("hb setup replaces the unedited file of an attempt that never started 
     assertStringIncludes(output, "node2.example.com: write /etc/hb/cluster.toml");
   }
   const text = await generatedBy(WEB);
-  const successes = "status = [200, 204, 301, 302, 303, 307, 308";
-  const comment = "# The working server rejects hb's request with the last status.\n";
-  // Release 0.8.0 wrote the first three.
-  for (
-    const lines of [
-      "",
-      `${comment}${successes}, 401]\n`,
-      `${comment}${successes}, 404]\n`,
-      `${successes}, 401]\n`,
-      `${comment}${successes}, 401, 404]\n`,
-    ]
-  ) {
-    const { status, output } = await repeat(text.replace(/^status = .*\n/m, lines));
-    assertEquals([status, text.includes(successes)], [0, true], output);
-  }
   for (const refused of [repeat(`${text}# mine\n`), repeat(text, { "state.json": 0 })]) {
     assertStringIncludes((await refused).output, "existing cluster found");
   }
@@ -411,8 +399,6 @@ Deno.test("hb setup protects a TCP proxy against the loss of its back network", 
   const silent = { "-w 2 10.9.0.9": 1 };
   const text = await plan("dev eth9 src 10.9.0.#");
   assertMatch(text, /ping]]\s+addresses = \["10.9.0.9"].*link]].*"eth9"/s);
-  const file = /^ {2}# Change this.*interval = "1s"\n/ms.exec(text)![0].replaceAll(/^ {2}/gm, "");
-  assertEquals(readEarlierAttempt(file)?.backNetworks.length, 1);
   assertMatch(await plan("via 10.9.0.254 dev eth9 src 10.9.0.#", silent), /= \["10.9.0.254"]/);
   assertMatch(await plan("dev eth9 src 10.9.0.#", silent), /unprotected back network/);
   const routed = await plan("via 10.9.0.254 dev eth9 src 10.8.#.1");

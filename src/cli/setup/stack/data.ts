@@ -1,0 +1,93 @@
+/** Verifies that a service of a stack keeps its data on the stack's disks. hb moves no data. */
+import { isWithin, shellCommand } from "../../../base/mod.ts";
+import { knownServiceOf } from "../../../model/mod.ts";
+import type { RootShellHost } from "../../ssh/host.ts";
+import type { ServiceStorage } from "../shared_storage.ts";
+import type { SurveyedDisk } from "./disks.ts";
+
+/** A disk that the group already has lacks `device`, because only hb may mount it. */
+type StackDisk = Pick<SurveyedDisk, "directory"> & Partial<SurveyedDisk>;
+
+/**
+ * Returns each obstacle with its remedy.
+ * @param isStated the administrator has stated that every node reaches the data.
+ */
+export async function findMisplacedData(
+  service: string,
+  { paths, ownDirectories = [], mismatch }: ServiceStorage,
+  disks: readonly [StackDisk, ...StackDisk[]],
+  isStated: boolean,
+  host: RootShellHost,
+): Promise<readonly string[]> {
+  if (mismatch !== undefined && mismatch.kind !== "doubt") {
+    return [`The nodes differ: ${mismatch.text}`];
+  }
+  const problems: string[] = [];
+  for (const [path, sharing] of paths) {
+    const disk = disks.findLast(({ directory }) => isWithin(path, directory));
+    if (disk === undefined && sharing === "local") {
+      problems.push(await describeMove(service, path, disks[0], host));
+    } else if (await disk?.isFilled?.(path.slice(disk.directory.length + 1)) === false) {
+      problems.push(
+        `The data is not on the disk: ${service} uses ${path}, which is missing or empty on ` +
+          `${disk?.device}. Mount the disk on one node, and copy the data there with cp -a`,
+      );
+    }
+  }
+  return paths.size > 0 || isStated || ownDirectories.length === 0 ? problems : [
+    `The data may not be on the disk: the unit ${service} names ${
+      ownDirectories.join(", ")
+    }, and ` +
+    `nothing in ${
+      disks[0].directory
+    }. Move its data there and correct the unit on every node. If ` +
+    "it writes nothing there that a failover needs, add --shared-data",
+  ];
+}
+
+/** MariaDB reads these last. The first is RHEL's. */
+const MARIADB_DIRECTORIES = [
+  "/etc/my.cnf.d",
+  "/etc/mysql/mariadb.conf.d",
+  "/etc/mysql/mysql.conf.d",
+];
+
+async function describeMove(
+  service: string,
+  path: string,
+  { device, directory }: StackDisk,
+  host: RootShellHost,
+): Promise<string> {
+  const target = `${directory}/${path.split("/").at(-1)}`;
+  const line = (...commands: readonly (string | readonly string[])[]): string =>
+    "    " + commands.map((one) => typeof one === "string" ? one : shellCommand(one)).join(" && ");
+  const stop = ["systemctl", "stop", service];
+  // An update of the package would replace a link, so the setting is better.
+  const [settings] = knownServiceOf(service)?.units.includes("mariadb")
+    ? (await host.runUtility(["ls", "-dU", ...MARIADB_DIRECTORIES])).output.match(/^\/\S+$/gm) ?? []
+    : [];
+  const redirect = settings === undefined
+    ? [["mv", "-T", path, `${path}.old`], ["ln", "-s", target, path]]
+    : [
+      `${shellCommand(["printf", "[mysqld]\\ndatadir=%s\\n", target])} >${settings}/zz-datadir.cnf`,
+    ];
+  const hasSelinux = await host.succeeds("selinuxenabled");
+  const isMounted = shellCommand(["mountpoint", "-q", directory]);
+  const mount = device === undefined ? [isMounted] : [
+    ["mkdir", "-p", directory],
+    `{ ${isMounted} || ${shellCommand(["mount", device, directory])}; }`,
+  ];
+  return [
+    `The data is not on the disk: ${service} keeps it in ${path}, and hb moves no data. On the ` +
+    `${device === undefined ? "active node" : "node with the valid data"}, run:`,
+    line(stop, ...mount, ["mkdir", target], ["cp", "-aT", path, target]),
+    "Then run on every node:",
+    line(
+      stop,
+      ...redirect,
+      ...hasSelinux
+        ? [["semanage", "fcontext", "-a", "-e", path, target], ["restorecon", "-Ri", directory]]
+        : [],
+    ),
+  ].join("\n");
+}

@@ -1,0 +1,62 @@
+/** Inspects the hosts for a stack, before the choice of its checks. */
+import { runAllOrAbort } from "../../ssh/failure.ts";
+import { type RootShellHost, sh } from "../../ssh/host.ts";
+import type { ProcedureStep } from "../../ssh/procedure.ts";
+import type { Obstacles } from "../obstacles.ts";
+import type { SetupRequest } from "../request.ts";
+import { getLoadedSystemdUnitOrFail } from "../services.ts";
+import { planDiskTrial, surveyDisk, type SurveyedDisk } from "./disks.ts";
+import { type DiskRequest, type Stack, tierOf } from "./request.ts";
+
+/** A disk whose survey has failed has only its request. */
+type StackDisk = DiskRequest & Partial<SurveyedDisk>;
+
+export interface SurveyedStack extends Stack {
+  readonly disks: readonly StackDisk[];
+  /** The hosts on which the front has all that it needs. Elsewhere its answers prove nothing. */
+  readonly complete?: readonly RootShellHost[];
+  /** The file in which a service listens on the virtual IP, so that the address must precede it. */
+  readonly boundIn?: string;
+  /** The steps that prove that the nodes share the disks. */
+  readonly trials?: readonly ProcedureStep[];
+}
+
+export async function surveyStack<Request extends SetupRequest>(
+  request: Request,
+  hosts: readonly RootShellHost[],
+  obstacles: Obstacles,
+): Promise<Request> {
+  const { stack, service, vip } = request;
+  if (stack === undefined || service === null) return request;
+  const disks: StackDisk[] = [];
+  const trials: ProcedureStep[] = [];
+  for (const typed of stack.disks) {
+    const disk = await obstacles.attempt(() => surveyDisk(typed, hosts));
+    disks.push(disk ?? typed);
+    if (disk !== undefined) trials.push(planDiskTrial(disk, hosts));
+  }
+  const mounters = new Set(disks.flatMap(({ mounter }) => mounter ?? []));
+  if (mounters.size > 1) obstacles.add("The disks are mounted on different nodes; unmount them");
+  const complete = (await runAllOrAbort(hosts, async (host) => {
+    let isComplete = disks.every(({ mounter }) => mounter === host);
+    for (const name of stack.supports) {
+      const unit = await obstacles.attempt(() => getLoadedSystemdUnitOrFail(host, name));
+      isComplete &&= tierOf(name) === "timer" || unit?.isActive === true;
+    }
+    return isComplete ? [host] : [];
+  })).flat();
+  const boundIn = await findBinding(hosts[0]!, vip);
+  const preferred = [...mounters, ...complete][0]?.name;
+  return { ...request, preferred, stack: { ...stack, disks, complete, boundIn, trials } };
+}
+
+/** A stopped service has no socket to ask. A wrong match only starts the address earlier. */
+async function findBinding(host: RootShellHost, vip: string): Promise<string | undefined> {
+  const pattern = `^[^#;]*(listen|bind|ExecStart).*[^0-9a-f.]${
+    vip.replaceAll(".", "[.]")
+  }([^0-9a-f]|$)`;
+  const found = await host.run(
+    sh`timeout 10 grep -rIilsE -D skip --exclude-dir=hb -e ${pattern} /etc | head -n 1`,
+  );
+  return found.trim() || undefined;
+}
