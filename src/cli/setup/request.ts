@@ -186,6 +186,11 @@ export function parseSetupRequest(
   if (!layout.ok) return layout;
   const protection = readProtection(given);
   if (!protection.ok) return protection;
+  if (stack?.disks.length && protection.value.fencing === "off") {
+    return refuse(
+      "with --fencing off, two nodes could mount the disk and destroy it; omit the option",
+    );
+  }
   const vip = address.includes(":") ? canonicalIpv6(address) : address;
   const ports = readPorts(lists.get("port") ?? []);
   if (!ports.ok) return ports;

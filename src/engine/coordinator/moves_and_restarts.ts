@@ -13,6 +13,7 @@ import {
   resourceHierarchyByName,
   type ResourceId,
   type RuntimeSettingsByKey,
+  servingMembers,
   type Unit,
 } from "../../model/mod.ts";
 import {
@@ -89,7 +90,15 @@ export const updateRequestedMoves = (
     const placement = placements.find((each) => each.unit === name);
     const candidates = placement?.candidates ?? [];
     const bestFit = Math.max(1, ...candidates.map(({ room }) => room));
-    const unit = units.find((each) => each.name === name);
+    const whole = units.find((each) => each.name === name);
+    const { targetRoles } = runtimeOverridesIn(settings);
+    const unit = whole && {
+      ...whole,
+      members: servingMembers(
+        whole.members,
+        ({ id, meta }) => (targetRoles[id] ?? meta.targetRole) === "stopped",
+      ),
+    };
     const isDestination = ({ node, parts }: PlacementDecision["candidates"][number]): boolean => {
       if (to !== null) return node === to;
       return unit?.clone?.meta.promotable === true

@@ -152,6 +152,8 @@ export interface Member {
   readonly drainsTo?: readonly ResourceId[];
   /** The resources that wait only for its process (`model/config/backends.ts`). */
   readonly earlyBackends?: readonly ResourceId[];
+  /** The member that it needs in place of its predecessor (`model/config/extras.ts`). */
+  readonly restsOn?: ResourceId;
 }
 
 /** What is known about one resource on one node. */

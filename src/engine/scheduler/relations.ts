@@ -25,7 +25,10 @@ export function relationsOf(
   resolve: Resolver,
 ): Relations {
   const inherent = services.flatMap((service, index) => {
-    const previous = services[index - 1];
+    const { restsOn } = service.member;
+    const previous = restsOn === undefined
+      ? services[index - 1]
+      : services.find(({ member }) => member.id === restsOn);
     return [
       ...service.roleOf ? [stack(service.roleOf, service)] : [],
       ...previous?.unit === service.unit && !previous.roleOf === !service.roleOf

@@ -9,6 +9,7 @@ import {
   isResourceKnownToHaveRun,
   isUnitFullyActiveOnNode,
   type NodeName,
+  servingMembers,
   stripInstanceSuffix,
 } from "../../model/mod.ts";
 import {
@@ -140,7 +141,13 @@ export function resourcesByCloneInstance(
  */
 export const isFullyActiveOn = (unit: UnitView, node: NodeName): boolean =>
   resourcesByCloneInstance(unit).some((resources) =>
-    isUnitFullyActiveOnNode(resourceReportsOnNode(resources, node), unit.clone?.promotable === true)
+    isUnitFullyActiveOnNode(
+      resourceReportsOnNode(
+        servingMembers(resources, ({ targetRole }) => targetRole === "stopped"),
+        node,
+      ),
+      unit.clone?.promotable === true,
+    )
   );
 
 /**

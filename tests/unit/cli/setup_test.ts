@@ -266,6 +266,7 @@ Deno.test("hb setup and hb node reject invalid arguments", async () => {
     [`${WEB} --disk /dev/sdb`, "DEVICE:DIRECTORY"],
     [`${WEB} --disk /dev/sdb:/var/lib`, "hide hb's own files"],
     [`${WEB} --disk /dev/sdb:/srv --stateless`, "omit --stateless"],
+    [`${WEB} --disk /dev/sdb:/srv --fencing off`, "two nodes could mount"],
     [`${WEB} --service mariadb --stateless`, "mariadb stores data"],
   ] as const;
   for (const [line, text] of cases) await expect(64, line, text);

@@ -24,6 +24,7 @@ import {
   type ResourceId,
   type ResourceReport,
   type RuntimeResourceOverrides,
+  servingMembers,
   statelessClonesOf,
   type Unit,
 } from "../../../model/mod.ts";
@@ -106,7 +107,11 @@ function viewUnit(
   const idsOf = ({ id }: ResourceConfig) => instances.get(id)?.ids ?? [id];
   const [first] = unit.members;
   const traits = first === undefined ? null : instances.get(first.id)?.traits ?? null;
-  const activeNodes = activeNodesOf(unit, unit.members.map(idsOf), sources);
+  const wanted = servingMembers(
+    unit.members,
+    ({ id }) => desiredStateOf(parts.get(id), sources).targetRole === "stopped",
+  );
+  const activeNodes = activeNodesOf(unit, wanted.map(idsOf), sources);
   const overlapping = membersAllowedToOverlapInMove(unit, sources.config);
   const statelessClones = statelessClonesOf(sources.config, unit.name).map(({ name }) => name);
   const wasStarted = [...sources.resources.values()].some((reports) =>

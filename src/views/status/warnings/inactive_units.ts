@@ -1,5 +1,5 @@
 /** Conditions of resources, groups and clones that should run, but that no node reports active. */
-import { type Condition, conditionOf } from "../../../model/mod.ts";
+import { asUnitName, type Condition, conditionOf, coreOf, isTimer } from "../../../model/mod.ts";
 import type { ClusterStatusSnapshot, NodeView, UnitView } from "../../../engine/node/mod.ts";
 import type { StatusDocument } from "../document.ts";
 import {
@@ -17,7 +17,7 @@ export function warnOfInactiveUnits(document: StatusDocument): readonly Conditio
   const { snapshot } = document;
   // A blocked unit has a condition of its own, except while the partition is forming.
   const includesBlocked = isForming(document);
-  const inactive = wantedUnits(snapshot).filter((unit) =>
+  const inactive = [...wantedUnits(snapshot), ...wantedTimers(snapshot)].filter((unit) =>
     (unit.blocked === null || includesBlocked) && firstActiveNodeOf(unit, snapshot) === null
   );
   const marked = progressMarkerOf(document);
@@ -65,6 +65,15 @@ const wantedUnits = ({ units }: ClusterStatusSnapshot): readonly UnitView[] =>
     const resources = end < 0 ? unit.resources : unit.resources.slice(0, end);
     return resources.length === 0 ? [] : [{ ...unit, resources }];
   });
+
+/** A group is active without its timers, so each counts as a unit while the group runs. */
+const wantedTimers = (snapshot: ClusterStatusSnapshot): readonly UnitView[] =>
+  snapshot.units.flatMap((unit) =>
+    unit.resources.slice(coreOf(unit.resources).length)
+      .filter((one) => isTimer(one.agent) && !isTargetRoleStopped(one) && !one.maintenance)
+      .filter(() => firstActiveNodeOf(unit, snapshot) !== null)
+      .map((one) => ({ ...unit, name: asUnitName(one.id), resources: [one] }))
+  );
 
 /** True if the unit would be fully active on the node, should its pending probes find it running. */
 function mayRunUnprobed(unit: UnitView, node: NodeView, snapshot: ClusterStatusSnapshot): boolean {

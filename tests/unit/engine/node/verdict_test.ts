@@ -2,6 +2,7 @@
 import "../../../support/pure.ts";
 import { assertEquals, assertLess, assertMatch, assertNotMatch } from "@std/assert";
 import type { ClusterShape } from "../../../support/cluster_config.ts";
+import { findLosses, workingIn } from "../../../../src/cli/control/verdict.ts";
 import { hb } from "../../cli/simulated_cluster.ts";
 import { exited } from "../executor/executor_rig.ts";
 import { n1, n2, ServiceRig } from "./service_rig.ts";
@@ -170,4 +171,20 @@ Deno.test("hb stop names what else would stop, and asks on a terminal", async ()
 Deno.test("hb stop names a second site that uses the group's server", async () => {
   const rig = new SitesRig().settled();
   assertMatch(await hb(rig, n1, "stop web"), /also stopped: vip2, vip6/);
+});
+
+Deno.test("a service that waits for a fencing is lost only once the fencing has failed", () => {
+  const before = single().status();
+  const stateWith = (problem: string | null) => {
+    const { units, fencing } = before.snapshot;
+    const blocked = units.map((unit) => ({
+      ...unit,
+      blocked: "n1 must be fenced first",
+      resources: unit.resources.map((one) => ({ ...one, on: [] })),
+    }));
+    const pending = [{ node: n1, action: "off", because: "it is silent", problem }] as const;
+    const snapshot = { ...before.snapshot, units: blocked, fencing: { ...fencing, pending } };
+    return findLosses(workingIn(before), { ...before, snapshot })[0]?.state;
+  };
+  assertEquals([stateWith(null), stateWith("no answer")], ["changing", "down"]);
 });

@@ -3,6 +3,7 @@ import { isCheckAgent, nodeAttributeForCheckResult } from "../../../executor/mod
 import {
   backingsOf,
   colocationClosureOf,
+  coreOf,
   earlyBackendsOf,
   effectiveMetaAttributes,
   INFINITY,
@@ -82,6 +83,7 @@ export function unitSpecsOf(input: ScheduleInput, hosts: number): readonly UnitS
       checksPage: resource.check?.http !== undefined,
       drainsTo: mayDrain(resource) ? servicesBehind(id, config).map(({ id }) => id) : undefined,
       earlyBackends: earlyBackendsOf(resource, config),
+      ...isTimer(resource.agent) && unit.clone === null && { restsOn: baseOfTimer(resource, unit) },
     };
   }
 
@@ -128,6 +130,12 @@ function cloneSpecOf(unit: Unit, { config }: ScheduleInput, hosts: number): Clon
       ? { max: meta.promotedMax ?? 1, nodeMax: meta.promotedNodeMax ?? 1 }
       : null,
   };
+}
+
+/** A timer among the extras needs only the core. */
+function baseOfTimer(timer: ResourceConfig, { members }: Unit): ResourceId | undefined {
+  const core = coreOf(members);
+  return core.includes(timer) ? undefined : core.at(-1)?.id;
 }
 
 function stoppedBy(part: ResourceHierarchyEntry, { wishes }: ScheduleInput): Reason | undefined {
