@@ -133,7 +133,7 @@ export async function chooseDataLayout(
   if (disk !== undefined && data !== "local") {
     const problems = mayOverlap
       ? []
-      : await findMisplacedData(service, storage, [disk, ...others], data === "shared", hosts[0]!);
+      : await findMisplacedData(service, storage, [disk, ...others], data === "shared", hosts);
     const doubts = problems.map((problem) => ({
       service,
       problem,

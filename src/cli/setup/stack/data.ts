@@ -1,7 +1,8 @@
 /** Verifies that a service of a stack keeps its data on the stack's disks. hb moves no data. */
 import { isWithin, shellCommand } from "../../../base/mod.ts";
 import { knownServiceOf } from "../../../model/mod.ts";
-import type { RootShellHost } from "../../ssh/host.ts";
+import { runAllOrAbort } from "../../ssh/failure.ts";
+import { type RootShellHost, sh } from "../../ssh/host.ts";
 import type { ServiceStorage } from "../shared_storage.ts";
 import type { SurveyedDisk } from "./disks.ts";
 
@@ -17,7 +18,7 @@ export async function findMisplacedData(
   { paths, ownDirectories = [], mismatch }: ServiceStorage,
   disks: readonly [StackDisk, ...StackDisk[]],
   isStated: boolean,
-  host: RootShellHost,
+  hosts: readonly RootShellHost[],
 ): Promise<readonly string[]> {
   if (mismatch !== undefined && mismatch.kind !== "doubt") {
     return [`The nodes differ: ${mismatch.text}`];
@@ -26,15 +27,19 @@ export async function findMisplacedData(
   for (const [path, sharing] of paths) {
     const disk = disks.findLast(({ directory }) => isWithin(path, directory));
     if (disk === undefined && sharing === "local") {
-      problems.push(await describeMove(service, path, disks[0], host));
+      problems.push(await describeMove(service, path, disks[0], hosts[0]!));
     } else if (await disk?.isFilled?.(path.slice(disk.directory.length + 1)) === false) {
       problems.push(
         `The data is not on the disk: ${service} uses ${path}, which is missing or empty on ` +
           `${disk?.device}. Mount the disk on one node, and copy the data there with cp -a`,
       );
+    } else if (disk !== undefined) {
+      problems.push(
+        ...(await runAllOrAbort(hosts, (host) => findLiveCopy(service, disk, host))).flat(),
+      );
     }
   }
-  return paths.size > 0 || isStated || ownDirectories.length === 0 ? problems : [
+  return paths.size > 0 || isStated || ownDirectories.length === 0 ? [...new Set(problems)] : [
     `The data may not be on the disk: the unit ${service} names ${
       ownDirectories.join(", ")
     }, and ` +
@@ -42,6 +47,27 @@ export async function findMisplacedData(
       disks[0].directory
     }. Move its data there and correct the unit on every node. If ` +
     "it writes nothing there that a failover needs, add --shared-data",
+  ];
+}
+
+/**
+ * A database works in its data directory, which may not be the configured one before a restart. The
+ * disk then lacks its latest writes.
+ */
+async function findLiveCopy(
+  service: string,
+  { directory }: StackDisk,
+  host: RootShellHost,
+): Promise<readonly string[]> {
+  const path = await host.run(
+    sh`pid=$(systemctl show -p MainPID --value -- ${service})
+if [ "$pid" != 0 ] && ! { mountpoint -q ${directory} &&
+  [ "$(stat -Lc %d "/proc/$pid/cwd")" = "$(stat -c %d ${directory})" ]; }
+then readlink "/proc/$pid/cwd" | grep -vx / || true; fi`,
+  );
+  return path === "" ? [] : [
+    `${host.name}: ${service} is still running on local files in ${path.trim()}. Stop it. If it has ` +
+    "writes that the disk lacks, copy its files to the disk again",
   ];
 }
 

@@ -65,5 +65,9 @@ case $(stat -f -c %T .) in xfs | ext*) filefrag -b4096 -e ".$1" 2>/dev/null |
     ;;
   unmark) on_disk -w 'rm -f ".$1"' "$4" ;;
   # Prints the checksum of $5 blocks from the block $4 on.
-  read) dd if="$device" iflag=direct bs=4k skip="$4" count="$5" 2>/dev/null | cksum ;;
+  read)
+    dd if="$device" iflag=direct bs=4k skip="$4" count="$5" 2>/dev/null | cksum
+    # udev does not notice a file system that another node has created.
+    udevadm trigger --name-match="$device" >/dev/null 2>&1 || true
+    ;;
 esac
