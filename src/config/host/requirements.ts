@@ -96,7 +96,8 @@ function* ofFencing(
   if (watchdog !== null) {
     const { device } = watchdog;
     const message = `Watchdog device missing: ${device} does not exist; load its driver at ` +
-      "boot or, without watchdog hardware, use softdog: echo softdog > " +
+      "boot. A virtual machine needs its hypervisor's fence agent instead (hb fence add --help). " +
+      "A physical host without watchdog hardware can use softdog: echo softdog > " +
       "/etc/modules-load.d/watchdog.conf";
     yield { ...needs("warning", ["watchdog", "device"], device, message), hasOwnCondition: true };
   }

@@ -53,7 +53,8 @@ export function unprotectedRemedy(id: ResourceId, config: ClusterConfig): string
     ? "the servers have their own quorum, as in Galera"
     : "a second copy can lose no write";
   const overlap = `If ${condition}, run: hb set resource.${id}.overlap true. `;
-  return "add a fence device (hb fence add --help), or a [watchdog] and a third vote. " +
+  return "add a fence device (hb fence add --help) or, on physical hosts, a [watchdog] and a " +
+    "third vote. " +
     `${isUnknown ? overlap : ""}To accept a split brain, run: hb set fencing.enabled false`;
 }
 

@@ -229,7 +229,8 @@ Deno.test("checkConfigAgainstHost reports a missing fence agent, panic command, 
     "39:9: warning: Fence device switch cannot be used on this host: cannot find power; " +
     "copy it to this host, or correct the name",
     "42:1: warning: Watchdog device missing: /dev/watchdog does not exist; load its driver " +
-    "at boot or, without watchdog hardware, use softdog: echo softdog > " +
+    "at boot. A virtual machine needs its hypervisor's fence agent instead (hb fence add " +
+    "--help). A physical host without watchdog hardware can use softdog: echo softdog > " +
     "/etc/modules-load.d/watchdog.conf",
     '47:17: error: Cannot use password_file = "/etc/hb/etcd-password": there is no such file; copy it to this host',
     '48:11: error: Cannot use ca_file = "/etc/hb/ca.pem": there is no such file; copy it to this host',
