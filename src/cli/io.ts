@@ -146,6 +146,8 @@ export interface UnescapedCliIo {
   readonly answersOn: (address: string, port: number) => Promise<boolean>;
   /** Asks the user a yes/no question. Returns null if standard input is not a terminal. */
   readonly confirm: (question: string) => boolean | null;
+  /** Reads a line without showing it. Returns null if standard input is not a terminal. */
+  readonly promptSecret: (question: string) => string | null;
   /**
    * Makes Ctrl-C call `act` instead of terminating hb. Returns a function that removes the handler.
    */

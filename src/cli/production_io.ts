@@ -2,6 +2,7 @@
 import { writeSync } from "node:fs";
 import { readlink, symlink, unlink } from "node:fs/promises";
 import process from "node:process";
+import { promptSecret } from "@std/cli/prompt-secret";
 import {
   buildAgentExecutionEnvironment,
   buildFenceAgentPathsAndNames,
@@ -90,6 +91,7 @@ export const productionCliIo: UnescapedCliIo = {
   // SYN therefore counts as a failed connection attempt.
   answersOn: (address, port) => acceptsTcpConnection(address, port, 500),
   confirm: (question) => process.stdin.isTTY ? globalThis.confirm(question) : null,
+  promptSecret: (question) => process.stdin.isTTY ? promptSecret(question, { mask: "" }) : null,
   onInterrupt: (act) => {
     process.on("SIGINT", act);
     return () => void process.off("SIGINT", act);

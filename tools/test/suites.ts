@@ -46,7 +46,7 @@ const PACKAGES = `apache2-bin bird2 cluster-glue curl dbus drbd-utils etcd-clien
   faketime fence-agents firewalld git haproxy heartbeat iproute2 iputils-ping keepalived kmod
   man-db net-tools network-manager nftables nginx-light openssh-server openssl pacemaker-cli-utils
   pacemaker-resource-agents pcs postgresql procps prometheus-hacluster-exporter psmisc redis-tools
-  resource-agents rpm sudo systemd-container util-linux btrfs-progs xfsprogs`;
+  resource-agents rpm sudo systemd-container util-linux btrfs-progs xfsprogs ipmitool openipmi`;
 
 /** A weight is about a job's processor time divided by its wall time when it runs alone. */
 const NAMESPACES = { cores: 0.4, needs: ["dist/hb"], packages: PACKAGES } as const;
@@ -131,7 +131,7 @@ export const SUITES: readonly Suite[] = [
   {
     name: "journeys",
     tier: "ci",
-    files: below("system/hosts", "deploy nmcli power"),
+    files: below("system/hosts", "deploy fence_setup nmcli power"),
     ...HOSTS,
     testsBytes: true,
   },

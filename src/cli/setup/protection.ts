@@ -17,6 +17,7 @@ import {
 } from "../../config/mod.ts";
 import {
   isStorageAgent,
+  isWitness,
   knownServiceOf,
   type ResourceId,
   resourcesWithoutFailover,
@@ -25,10 +26,16 @@ import type { ParsedArgs } from "../command.ts";
 import type { CliIo } from "../io.ts";
 import { abortProcedure, parseConfigOrAbort, unwrapOrAbort } from "../ssh/failure.ts";
 import type { RootShellHost } from "../ssh/host.ts";
-import type { ProcedureStep } from "../ssh/procedure.ts";
 import type { DataDoubt } from "./data_layout.ts";
+import { fittingMethods } from "./fencing/advice.ts";
+import { planDevices, type Protection } from "./fencing/devices.ts";
+import { FORMS } from "./fencing/methods.ts";
 import type { FencingChoice } from "./fencing/options.ts";
+import { requireReservedDisks } from "./fencing/scsi.ts";
+import { Obstacles } from "./obstacles.ts";
 import { DATA_FLAGS, type SetupCommandOptions } from "./request.ts";
+
+export type { Protection };
 
 export type ProtectionChoice = Pick<SetupCommandOptions, "data"> & FencingChoice;
 
@@ -37,7 +44,7 @@ const ENABLED = ["fencing", "enabled"] as const;
 const isOptedOut = (text: string): boolean => readTomlValue(text, ENABLED) === false;
 
 /**
- * Writes the choice into a configuration.
+ * Writes the choice into a configuration. Manual devices stand in for those that `protect` finds.
  * @param existing the resources of a running cluster, whose risk the choice must not raise.
  */
 export function withProtection(
@@ -45,7 +52,7 @@ export function withProtection(
   { data, fencing }: ProtectionChoice,
   existing?: readonly ResourceId[],
 ): string {
-  if (fencing === "manual") return withManualFencing(text);
+  if (fencing === "manual" || typeof fencing === "object") return withManualFencing(text);
   const config = parseConfigOrAbort(text);
   const waiting = resourcesWithoutFailover(config).filter((id) => !existing?.includes(id));
   if (waiting.length === 0) return text;
@@ -68,6 +75,14 @@ function withManualFencing(text: string): string {
 /** A repeated set-up keeps the file of a cluster that has run, so that file must fence already. */
 export function requireChosenFencing(text: string, { fencing }: ProtectionChoice): void {
   const { enabled, devices } = parseConfigOrAbort(text).fencing;
+  if (typeof fencing === "object") {
+    const wanted = fencing.method.agent;
+    if (enabled && devices.some(({ agent }) => "name" in agent && agent.name === wanted)) return;
+    abortProcedure(
+      `The cluster already exists without ${wanted}, and hb setup does not change that. Omit ` +
+        "--fencing, and add the devices on a node: see hb help fence add.",
+    );
+  }
   if (fencing !== "manual" || (enabled && devices.length > 0)) return;
   const added = placeholdersIn(withManualFencing(text)).filter(() => devices.length === 0);
   abortProcedure([
@@ -89,81 +104,98 @@ export interface Draft {
   readonly isBackend?: boolean;
 }
 
-export interface Protection {
-  /** The configuration with the choice. */
-  readonly text: string;
-  /** Lines for the plan. */
-  readonly notes: readonly string[];
-  /** They run once hb and cluster.toml are on the hosts, and before any service stops. */
-  readonly steps: readonly ProcedureStep[];
-}
-
 /**
- * Aborts if a fact is missing.
- * @param _hosts the nodes that the command has connected to.
+ * Aborts if a fact is missing, or a fence device does not work.
+ * @param hosts the nodes that the command has connected to.
  */
-// deno-lint-ignore require-await
 export async function protect(
   draft: Draft,
   choice: ProtectionChoice,
-  _hosts: readonly RootShellHost[],
+  hosts: readonly RootShellHost[],
   given: ParsedArgs,
   io: CliIo,
 ): Promise<Protection> {
-  const { doubts, existing } = draft;
-  const waitingWith = (some: ProtectionChoice): readonly ResourceId[] =>
-    resourcesWithoutFailover(parseConfigOrAbort(withProtection(draft.text, some, existing)))
-      .filter((id) => !existing?.includes(id));
-  const command = (...added: readonly string[]): string =>
-    "    " + retype(existing ? ["hb", "service", "add"] : [io.program, "setup"], given, added);
-  const waiting = waitingWith(choice);
-  const protection = [
-    "With --fencing manual, a failover after a crash waits for hb fence confirm, until you add " +
-    "real devices with hb fence add." +
-    (existing ? " The cluster's other services then wait too, so add the devices first." : ""),
-    "With --fencing off, hb takes over after a timeout. In a network partition, both nodes then " +
-    "run the service, and clients lose writes.",
-  ] as const;
-  const repairs = doubts.filter(({ needsRepair }) => needsRepair);
-  if (repairs.length > 0) abortProcedure(repairs.map(({ problem }) => `${problem}.`).join("\n"));
-  if (doubts.length > 0) {
-    const withData = (flag: string): string => {
-      const data = flag === "local-data" ? "local" : undefined;
-      const isWaiting = flag !== "stateless" && waitingWith({ ...choice, data }).length > 0;
-      const isUnread = flag === "replicated" && !isMariadb(doubts);
-      return command(
-        `--${flag}`,
-        ...isUnread ? ["--local-data"] : [],
-        ...isWaiting ? ["--fencing", "manual"] : [],
-      );
-    };
-    const choices = dataChoicesFor(draft, given).flatMap(([when, flag]) =>
-      flag === undefined ? [`- ${when}.`] : [`- ${when}:`, withData(flag)]
-    );
-    abortProcedure([
-      ...doubts.map(({ problem }) => `${problem}.`),
-      "hb copies no data, so clients could lose their writes in a move.",
-      ...choices,
-      ...choices.some((line) => line.endsWith("manual")) ? protection : [],
-    ].join("\n"));
-  }
-  if (waiting.length > 0) {
-    abortProcedure([
-      `No fencing: ${waiting.join(", ")} must run only once, and hb could not prove that a ` +
-      "failed node has stopped. Run one of these commands.",
-      ...[`- ${protection[0]}`, command("--fencing", "manual")],
-      ...[`- ${protection[1]}`, command("--fencing", "off")],
-    ].join("\n"));
-  }
-  const text = withProtection(draft.text, choice, existing);
-  const unprotected = waitingWith({}).join(", ");
-  const note = choice.fencing === "manual"
-    ? (isOptedOut(draft.text) ? "hb removes enabled = false from [fencing]. " : "") +
+  const { fencing } = choice;
+  const text = withProtection(draft.text, choice, draft.existing);
+  const obstacles = new Obstacles();
+  await obstacles.attempt(() => requireFacts(draft, choice, hosts, given, io));
+  const devices = typeof fencing === "object"
+    ? await obstacles.attempt(() => planDevices(text, fencing, hosts, io))
+    : undefined;
+  obstacles.abortIfAny();
+  if (draft.existing) requireReservedDisks(parseConfigOrAbort(text), draft.existing);
+  const optIn = isOptedOut(draft.text) ? ["hb removes enabled = false from [fencing]."] : [];
+  if (devices !== undefined) return { ...devices, notes: [...optIn, ...devices.notes] };
+  const note = fencing === "manual"
+    ? [
+      ...optIn,
       "cluster.toml gets a manual fence device for each node without one. Until you add real " +
       "ones with hb fence add, a failover after a crash waits for hb fence confirm, and the " +
-      "status warns of that. To accept it, run on a node: hb set fencing.allow_manual true"
-    : `cluster.toml accepts that two nodes run ${unprotected} in a network partition.`;
+      "status warns of that. To accept it, run on a node: hb set fencing.allow_manual true",
+    ].join(" ")
+    : `cluster.toml accepts that two nodes run ${waitingWith(draft, {}).join(", ")} in a ` +
+      "network partition.";
   return { text, notes: text === draft.text ? [] : [note], steps: [] };
+}
+
+/** The new resources that could not fail over with this choice. */
+const waitingWith = ({ text, existing }: Draft, choice: ProtectionChoice): readonly ResourceId[] =>
+  resourcesWithoutFailover(parseConfigOrAbort(withProtection(text, choice, existing)))
+    .filter((id) => !existing?.includes(id));
+
+async function requireFacts(
+  draft: Draft,
+  choice: ProtectionChoice,
+  hosts: readonly RootShellHost[],
+  given: ParsedArgs,
+  io: CliIo,
+): Promise<void> {
+  const { doubts, existing } = draft;
+  const repairs = doubts.filter(({ needsRepair }) => needsRepair);
+  if (repairs.length > 0) abortProcedure(repairs.map(({ problem }) => `${problem}.`).join("\n"));
+  const waiting = waitingWith(draft, choice);
+  if (doubts.length + waiting.length === 0) return;
+  const command = (...added: readonly string[]): string =>
+    "    " + retype(existing ? ["hb", "service", "add"] : [io.program, "setup"], given, added);
+  const config = parseConfigOrAbort(draft.text);
+  const fitting = await fittingMethods(
+    config,
+    hosts.filter(({ name }) => !isWitness(config, name)),
+  );
+  const others = [
+    `The methods of --fencing are ${FORMS}. Replace the words in capitals.`,
+    "Without a device, --fencing manual makes every failover after a crash wait for hb fence " +
+    `confirm${existing ? ", also that of the other services" : ""}. --fencing off risks split ` +
+    "brain and lost writes.",
+  ];
+  if (doubts.length === 0) {
+    abortProcedure([
+      `No fencing: ${waiting.join(", ")} must run only once, so hb needs a device that stops a ` +
+      `failed node. ${fitting.length > 0 ? "These fit the hosts:" : "It detects none here."}`,
+      ...fitting.flatMap(({ title, form }) => [`- ${title}:`, command("--fencing", form)]),
+      ...others,
+      ...fitting.length > 0 ? [] : ["manual", "off"].map((one) => command("--fencing", one)),
+    ].join("\n"));
+  }
+  const withData = (flag: string): string => {
+    const data = flag === "local-data" ? "local" : undefined;
+    const isWaiting = flag !== "stateless" && waitingWith(draft, { ...choice, data }).length > 0;
+    const isUnread = flag === "replicated" && !isMariadb(doubts);
+    return command(
+      `--${flag}`,
+      ...isUnread ? ["--local-data"] : [],
+      ...isWaiting ? ["--fencing", fitting[0]?.form ?? "manual"] : [],
+    );
+  };
+  const choices = dataChoicesFor(draft, given).flatMap(([when, flag]) =>
+    flag === undefined ? [`- ${when}.`] : [`- ${when}:`, withData(flag)]
+  );
+  abortProcedure([
+    ...doubts.map(({ problem }) => `${problem}.`),
+    "hb copies no data, so clients could lose their writes in a move.",
+    ...choices,
+    ...waiting.length > 0 && choices.some((line) => line.includes(" --fencing ")) ? others : [],
+  ].join("\n"));
 }
 
 const isMariadb = (doubts: readonly DataDoubt[]): boolean =>

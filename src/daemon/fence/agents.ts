@@ -5,11 +5,10 @@
  * If an agent lacks an action, another action replaces it, as in Pacemaker (fenced, "Remapping").
  * Sources: FenceAgentAPI.md of ClusterLabs' fence-agents, and the meta-data of fence_* (4.12).
  */
-import { createHash } from "node:crypto";
 import type { FenceAgentOperation } from "../../engine/fencing/mod.ts";
 import { type AgentMetadata, parseAgentMetadataXml } from "../../engine/executor/mod.ts";
 import { ok, refuse, type Result } from "../../base/mod.ts";
-import type { Millis } from "../../model/mod.ts";
+import { type Millis, reservationKey } from "../../model/mod.ts";
 import { runProgram } from "../../host/process/program.ts";
 import {
   fenceAgentEnv,
@@ -145,14 +144,6 @@ export function buildFenceAgentCall(
  */
 const isTimeoutParam = (name: string): boolean =>
   /^(disable|power|shell|login)[_-]timeout$/.test(name);
-
-/**
- * Computes a node's SCSI reservation key, so that fence_scsi need not query Corosync for it. The
- * formula must never change. After a change, fence_scsi would not find the key that a peer
- * registered earlier, and would wrongly consider that peer fenced.
- */
-const reservationKey = (cluster: string, node: string): string =>
-  `1${createHash("sha256").update(`${cluster}\n${node}`).digest("hex").slice(0, 15)}`;
 
 const agentQuestion = (name: string, host: FenceAgentPathsAndNames) => ({
   programs: fenceProgramPaths(name, host),

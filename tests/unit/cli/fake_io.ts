@@ -132,6 +132,7 @@ export function fakeIo(scene: FakeIoSetup = {}): FakeIo {
     findProcesses: () => Promise.resolve([]),
     answersOn: () => Promise.resolve(false),
     confirm: () => null,
+    promptSecret: () => null,
     onInterrupt: () => () => {},
     getText: () => Promise.resolve(refuse("no route to host")),
     runTool: () => Promise.resolve({ status: 127, output: "there is no such program" }),

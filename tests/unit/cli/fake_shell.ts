@@ -17,6 +17,7 @@ export const execStart = (line: string): string =>
 
 const bareHost = (number: string): ShellReplies => ({
   "hb-data": "",
+  "systemd-detect-virt || true": "none\n",
   "findmnt -nv -o SOURCE --mountpoint /": "/dev/sdb\n",
   "--test-links": "",
   "hb-client": "client\nping",
