@@ -3,6 +3,7 @@
  */
 import type { ClusterConfig } from "../model/mod.ts";
 import { buildConfig } from "./build/build.ts";
+import { withDerivedTables, withReplication } from "./build/intent.ts";
 import { expandStateless } from "./build/stateless.ts";
 import { checkAlerts } from "./check/alerts.ts";
 import { checkVipParams, rejectDuplicateIpAddresses } from "./check/addresses.ts";
@@ -26,7 +27,7 @@ import { warnOfRiskySettings } from "./check/risks.ts";
 import { warnOfUnsafeClusterConfig } from "./check/safety.ts";
 import { checkTargetRoles, checkUtilizationFitsNodes } from "./check/settings.ts";
 import { checkTomlTableCountLimits } from "./check/sizes.ts";
-import { checkDrain, checkStateless } from "./check/stateless.ts";
+import { checkDrain, checkStateless, checkUses } from "./check/stateless.ts";
 import { checkResourceTags, checkResourceTemplates } from "./check/templates.ts";
 import {
   checkGroupMembers,
@@ -56,6 +57,7 @@ const CHECKS: readonly ConfigValidationRule[] = [
   validateCloneTables,
   checkStateless,
   checkDrain,
+  checkUses,
   checkResourceTemplates,
   checkResourceTags,
   checkPreferredNodes,
@@ -103,17 +105,20 @@ export function parseConfig(text: string, file: string): ConfigParseResult {
   if (root === null) {
     return { config: null, problems: list.inOrder(), locate: () => ({ line: 1, column: 1 }) };
   }
-  const draft = decodeClusterTomlTables(root, { what: "this file", problems: list });
+  const written = decodeClusterTomlTables(root, { what: "this file", problems: list });
   const locate = (path: TomlPath) => sourcePositionOf(root, path);
-  if (draft === undefined || !checkTomlTableCountLimits(draft, root, list)) {
+  if (written === undefined || !checkTomlTableCountLimits(written, root, list)) {
     return { config: null, problems: list.inOrder(), locate };
   }
+  const draft = withDerivedTables(written);
   const checking = new ConfigValidationContext(draft, root, list);
   for (const check of CHECKS) check(checking);
   const built = !list.hasErrors
     ? resolveNamedHosts(
       checking,
-      expandStateless(buildConfig(draft, checking.directory, checking.constraints)),
+      withReplication(
+        expandStateless(buildConfig(draft, checking.directory, checking.constraints)),
+      ),
     )
     : null;
   if (built !== null) validateHealthCheckConfigs(checking, built);

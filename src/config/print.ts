@@ -74,6 +74,7 @@ function resourceTable(resource: ResourceConfig) {
   return {
     ...named(resource),
     ...resource.meta,
+    ...resource.knownService && { preflight: resource.preflight ?? [] },
     monitor: plain?.interval ?? 0,
     operation: [
       ...ACTIONS_WITH_CONFIGURABLE_TIMEOUT.flatMap((name) => {

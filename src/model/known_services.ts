@@ -16,6 +16,8 @@ export type ServiceKind = "web" | "proxy" | "dns" | "mail" | "data";
 export interface OwnClient {
   /** Prints the words of a command that tests the local server, one on each line. */
   readonly check: string;
+  /** Those words for an installation with the default settings. */
+  readonly usual: (unit: string) => readonly string[];
   readonly user?: string;
   /** Sends one request to $host. A server that denies access has answered. */
   readonly request: string;
@@ -54,6 +56,10 @@ export interface KnownService {
   readonly ports?: readonly number[];
   /** The programs that its unit may start. */
   readonly programs?: readonly KnownProgram[];
+  /** The syntax test of an installation with the default files. */
+  readonly preflight?: readonly string[];
+  /** For a service without `programs`: its configuration, and the names of each host's own files. */
+  readonly settings?: { readonly files: readonly string[]; readonly perHost?: readonly string[] };
   readonly client?: OwnClient;
   /** It counts a connection without a login against the client's host. */
   readonly blocksSilentClients?: true;
@@ -91,6 +97,7 @@ const WEB_PORTS: readonly number[] = [80, 443];
 export const KNOWN_SERVICES: readonly KnownService[] = [
   {
     units: ["nginx"],
+    preflight: ["nginx", "-t"],
     kind: "web",
     ports: WEB_PORTS,
     programs: [{
@@ -106,6 +113,7 @@ export const KNOWN_SERVICES: readonly KnownService[] = [
   },
   {
     units: ["httpd"],
+    preflight: ["httpd", "-t"],
     kind: "web",
     ports: WEB_PORTS,
     aliases: ["apache"],
@@ -121,6 +129,7 @@ export const KNOWN_SERVICES: readonly KnownService[] = [
   },
   {
     units: ["apache2"],
+    preflight: ["apachectl", "-t"],
     kind: "web",
     ports: WEB_PORTS,
     programs: [{
@@ -135,6 +144,7 @@ export const KNOWN_SERVICES: readonly KnownService[] = [
   },
   {
     units: ["lighttpd"],
+    preflight: ["lighttpd", "-tt", "-f", "/etc/lighttpd/lighttpd.conf"],
     kind: "web",
     ports: WEB_PORTS,
     programs: [{
@@ -147,6 +157,7 @@ export const KNOWN_SERVICES: readonly KnownService[] = [
   },
   {
     units: ["caddy"],
+    preflight: ["caddy", "adapt", "--config", "/etc/caddy/Caddyfile"],
     kind: "web",
     ports: WEB_PORTS,
     alwaysStopsGracefully: true,
@@ -161,6 +172,7 @@ export const KNOWN_SERVICES: readonly KnownService[] = [
   },
   {
     units: ["haproxy"],
+    preflight: ["haproxy", "-c", "-f", "/etc/haproxy/haproxy.cfg"],
     kind: "proxy",
     ports: WEB_PORTS,
     programs: [{
@@ -175,6 +187,7 @@ export const KNOWN_SERVICES: readonly KnownService[] = [
   },
   {
     units: ["named"],
+    preflight: ["named-checkconf", LOAD_ZONES],
     aliases: ["bind9", "named-chroot"],
     kind: "dns",
     ports: [53],
@@ -191,6 +204,7 @@ export const KNOWN_SERVICES: readonly KnownService[] = [
   },
   {
     units: ["dnsmasq"],
+    preflight: ["dnsmasq", "--test"],
     kind: "dns",
     ports: [53],
     bindsEachAddress: true,
@@ -211,6 +225,7 @@ export const KNOWN_SERVICES: readonly KnownService[] = [
   },
   {
     units: ["unbound"],
+    preflight: ["unbound-checkconf"],
     kind: "dns",
     ports: [53],
     programs: [{
@@ -238,7 +253,13 @@ export const KNOWN_SERVICES: readonly KnownService[] = [
     ports: [3306],
     // The server blocks a host after 100 connections without a login, but never its own socket.
     blocksSilentClients: true,
+    settings: { files: ["/etc/my.cnf", "/etc/my.cnf.d", "/etc/mysql"], perHost: ["debian.cnf"] },
     client: {
+      usual: (unit) => [
+        unit.startsWith("mariadb") ? "mariadb-admin" : "mysqladmin",
+        "--protocol=socket",
+        "ping",
+      ],
       check: `${MYSQL}socket=$(option socket)
 printf '%s\\n' $admin --protocol=socket \${socket:+"--socket=$socket"} ping`,
       request: `${MYSQL}$admin --no-defaults --connect-timeout=5 -h "$host" -P "$port" ping`,
@@ -250,7 +271,10 @@ printf '%s\\n' $admin --protocol=socket \${socket:+"--socket=$socket"} ping`,
     aliases: ["pgsql", "pgsqlms", "postgres"],
     kind: "data",
     ports: [5432],
+    // RHEL keeps the settings in the data directory.
+    settings: { files: ["/etc/postgresql"] },
     client: {
+      usual: () => ["pg_isready", "-p", "5432"],
       check: `${PG_ISREADY}printf '%s\\n' "$ready" -p "$port"`,
       // For any other user, the server logs a failed login.
       user: "postgres",
@@ -264,7 +288,14 @@ pg_lsclusters -h | awk -v unit="\${unit%.service}" 'unit !~ /@/ || unit == "post
     units: ["redis", "redis-server", "valkey", "valkey-server"],
     kind: "data",
     ports: [6379],
+    settings: { files: ["/etc/redis.conf", "/etc/redis", "/etc/valkey"] },
     client: {
+      usual: (unit) => [
+        unit.startsWith("valkey") ? "valkey-cli" : "redis-cli",
+        "-p",
+        "6379",
+        "ping",
+      ],
       check: `${REDIS_CLI}printf '%s\\n' $cli -p "$port" ping`,
       request: `${REDIS_CLI}$cli -h "$host" -p "$port" ping`,
     },
@@ -279,6 +310,7 @@ END { if (!cache || logs) print dir }'`,
     kind: "data",
     ports: [445],
     client: {
+      usual: () => ["smbcontrol", "smbd", "ping"],
       check: "printf '%s\\n' smbcontrol smbd ping",
       request: `command -v smbclient || exit 127
 smbclient -N -L "//$host" -p "$port" 2>&1 | grep -E 'Sharename|ACCESS_DENIED|LOGON_FAILURE'`,

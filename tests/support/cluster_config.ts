@@ -27,6 +27,8 @@ export interface ClusterShape {
   readonly defaults?: readonly string[];
   /** Resource groups, each in the form `NAME: MEMBER … [prefer NODE …]`. */
   readonly groups?: readonly string[];
+  /** Additional TOML lines for every group's table. */
+  readonly group?: readonly string[];
   /** Resources outside any group. */
   readonly alone?: readonly string[];
   /** The TOML lines of a resource's table, by resource name. The default is a Dummy agent. */
@@ -69,7 +71,7 @@ export function clusterConfig(shape: ClusterShape): ClusterConfig {
     ...shape.defaults ?? [],
     ...groups.map(({ name, members, prefer }) =>
       `[[group]]\nname = "${name}"\nmembers = ${JSON.stringify(members)}\n` +
-      `prefer = ${JSON.stringify(prefer)}`
+      [`prefer = ${JSON.stringify(prefer)}`, ...shape.group ?? []].join("\n")
     ),
     ...ids.map((id) =>
       [

@@ -1,11 +1,19 @@
 /** Chooses the cluster.toml of `hb setup`: a new one, a correction, or that of an earlier run. */
-import { parseConfig, readTomlValue, setTomlValue, unsetTomlValue } from "../../config/mod.ts";
+import {
+  composeTomlEdits,
+  parseConfig,
+  readTomlValue,
+  setTomlValue,
+  unsetTomlValue,
+} from "../../config/mod.ts";
 import {
   type ClusterConfig,
   type HealthCheck,
   healthCheckEndpoint,
   isTimer,
+  knownServiceOf,
   mountPointsOf,
+  placementChecksOf,
   type ResourceConfig,
   resourcesWithoutFailover,
   statelessResourcesOf,
@@ -22,7 +30,6 @@ import {
   generateInitialConfig,
   generateResourceTable,
   type InitialConfigNode,
-  resourceNameOf,
   urlOfCheck,
 } from "./first_config.ts";
 import type { RootShellHost } from "../ssh/host.ts";
@@ -85,13 +92,16 @@ export function requestedResources(
   config: ClusterConfig,
 ): readonly ResourceConfig[] | null {
   const { vip, service, stateless, replicated, check, stack } = request;
+  const address = resourceOfVirtualIp(config, vip);
+  const group = config.groups.find(({ members }) => members.some((id) => id === address?.id));
+  const followed = group === undefined ? [] : placementChecksOf(group, config);
   const isService = ({ id, agent, check: actual }: ResourceConfig): boolean =>
-    replicated ? id === resourceNameOf(request) : agent.class === "systemd" &&
+    replicated ? followed.some((one) => one.id === id) : agent.class === "systemd" &&
       agent.type === service &&
       (!stateless || isTimer(agent) || statelessResourcesOf(config).has(id)) &&
       (check === null || isRequestedCheck(check, vip, actual));
   const found = [
-    resourceOfVirtualIp(config, vip),
+    address,
     ...service === null ? [] : [config.resources.find(isService)],
     ...(stack?.supports ?? []).map((unit) =>
       config.resources.find(({ agent }) => agent.class === "systemd" && agent.type === unit)
@@ -153,11 +163,14 @@ async function correctedConfig(
     config.name === request.name && front !== undefined && !request.replicated;
   if (!isCorrectable) return null;
   const { check, warnings } = await resolveCheck(request, serviceHosts(all, witness));
-  const path = ["resource", front.id, "check"];
   const table = generateResourceTable({ ...request, check }, NO_READINESS_KEYS).join("\n");
-  const value = readTomlValue(table, path);
-  const edit = value === undefined ? unsetTomlValue(path) : setTomlValue(path, value);
-  const corrected = unwrapOrAbort(edit(text));
+  const edits = (knownServiceOf(front.agent.type)?.client ? ["check", "known_service"] : ["check"])
+    .map((key) => {
+      const path = ["resource", front.id, key];
+      const value = readTomlValue(table, path);
+      return value === undefined ? unsetTomlValue(path) : setTomlValue(path, value);
+    });
+  const corrected = unwrapOrAbort(composeTomlEdits(edits)(text));
   if (corrected === text || await isServiceHealthy(all[0]!.host)) return null;
   warnings.forEach((line) => io.printError(line));
   return { text: withChecksum(corrected), origin: "live" };

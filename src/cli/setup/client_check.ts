@@ -1,9 +1,9 @@
 /** Turns a request for a service's own client into a check that works on the nodes. */
 import { quoteShellArgument, shellCommand } from "../../base/mod.ts";
 import { knownServiceOf, scriptCommand } from "../../model/mod.ts";
-import { mariadbChecksFor } from "../check/mariadb_checks.ts";
 import { runAllOrAbort } from "../ssh/failure.ts";
 import type { RootShellHost } from "../ssh/host.ts";
+import { mariadbKindOf } from "./mariadb_status.ts";
 import { chooseReplicaCheck } from "./replica_check.ts";
 import type { RequestedCheck, SetupCommandOptions } from "./request.ts";
 
@@ -34,8 +34,8 @@ export async function resolveCheck(
     const words = own?.command ?? ["bash", "-c", `: </dev/tcp/${loopback}/${port}`];
     const command = words.map(quoteShellArgument);
     const ping: RequestedCheck = { kind: "command", port, isDefault, command };
-    const mariadb = mariadbChecksFor(command.join(" "));
-    if (mariadb === null) return { check: ping, warnings };
+    const mariadb = mariadbKindOf(own?.command);
+    if (mariadb === undefined) return { check: ping, warnings };
     const { strict, ...rest } = await chooseReplicaCheck(service, mariadb, hosts);
     return { check: { ...ping, ...strict }, ...rest };
   }

@@ -1,6 +1,5 @@
 /** Decides from the place of a service's data on which nodes it runs. hb itself copies no data. */
 import { agentMayOverlap, isCheapToRestart, serviceKindOf } from "../../model/mod.ts";
-import { testsWritable } from "../check/mariadb_checks.ts";
 import { abortProcedure, runAllOrAbort } from "../ssh/failure.ts";
 import type { RootShellHost } from "../ssh/host.ts";
 import type { SetupCommandOptions } from "./request.ts";
@@ -104,7 +103,7 @@ export async function chooseDataLayout(
     return layout([
       `hb will move only the virtual IP, and never starts or stops ${service}. A failover ` +
       "loses the writes that the other node has not received.",
-      !testsWritable(check?.command)
+      check?.database === undefined
         ? "hb does not test the replication, or whether a server accepts writes."
         : "The virtual IP avoids a read-only server. hb refuses a planned move to a server that " +
           "lags or has stopped replicating, and a failover waits for the relay log.",

@@ -79,7 +79,7 @@ async function discoverOne(
     : await chooseReadinessKeys(
       hosts,
       request.service,
-      layout.stateless,
+      { stateless: layout.stateless, sharesData: !layout.stateless && request.data !== "local" },
       (text) => io.printError(`Warning: ${text}`),
     );
   const first = (request.stack && request.preferred) ?? preferred ?? check?.seenOn;

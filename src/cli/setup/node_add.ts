@@ -26,6 +26,7 @@ import { abortProcedure, parseConfigOrAbort, unwrapOrAbort } from "../ssh/failur
 import { planAdoptionOnNewNode } from "./adoption.ts";
 import { undoHandovers } from "./handover.ts";
 import { RootShellHost, sh } from "../ssh/host.ts";
+import { PASSWORD_FILE } from "./fencing/method.ts";
 import {
   abortForExistingCluster,
   DELETE_HB_STATE_SCRIPT,
@@ -144,7 +145,15 @@ async function planAddition(
   warnOfManualFencing();
   const joining = startsFirst(config, cluster.snapshot) ? [start, commit] : [commit, start];
   return {
-    phases: [reset, ports, adoption, prepare, release, ...joining],
+    phases: [
+      reset,
+      witness ? [] : await planFencePassword(host, config, io),
+      ports,
+      adoption,
+      prepare,
+      release,
+      ...joining,
+    ],
     recover: () => undoHandovers(release, () => false, "remove its resource from the cluster"),
     finish: async (timeout) => {
       await awaitNodesJoined(
@@ -165,6 +174,26 @@ async function planAddition(
       if (!witness) adviseDeployments(host.name, config, snapshot, io);
     },
   };
+}
+
+/** Without the file that `hb setup --fencing` wrote, the new node could fence no peer. */
+async function planFencePassword(
+  host: RootShellHost,
+  { fencing }: ClusterConfig,
+  io: CliIo,
+): Promise<readonly ProcedureStep[]> {
+  if (!fencing.devices.some(({ params }) => params["password_script"]?.includes(PASSWORD_FILE))) {
+    return [];
+  }
+  const [own, theirs] = [await io.readFile(PASSWORD_FILE), await host.read(PASSWORD_FILE)];
+  if (!own.ok && theirs === null) {
+    abortProcedure(`Cannot read ${PASSWORD_FILE}: ${own.problem}. Run the command on another node`);
+  }
+  return !own.ok || own.value === theirs ? [] : [{
+    where: host.name,
+    what: `write ${PASSWORD_FILE}`,
+    run: () => host.write(PASSWORD_FILE, own.value, "600"),
+  }];
 }
 
 /**

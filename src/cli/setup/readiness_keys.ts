@@ -5,8 +5,14 @@ import {
   wasPreflightRefused,
   whyNoPreflightResult,
 } from "../../daemon/mod.ts";
-import { knownProgramsOf, LOAD_ZONES, serverConfigurationOf } from "../../model/mod.ts";
+import {
+  knownProgramsOf,
+  knownServiceOf,
+  LOAD_ZONES,
+  serverConfigurationOf,
+} from "../../model/mod.ts";
 import { chooseComparedPaths } from "./compared_paths.ts";
+import { EXISTS, selectOnAny } from "./file_survey.ts";
 import { toleratesBadZone } from "../ssh/bad_zones.ts";
 import { runAllOrAbort } from "../ssh/failure.ts";
 import type { RootShellHost } from "../ssh/host.ts";
@@ -34,11 +40,16 @@ const namesOf = (some: readonly { readonly host: RootShellHost }[]): string =>
 export async function chooseReadinessKeys(
   hosts: readonly RootShellHost[],
   service: string,
-  stateless: boolean,
+  { stateless, sharesData }: Readonly<Record<"stateless" | "sharesData", boolean>>,
   warn: Warn,
 ): Promise<ReadinessKeys> {
   const programs = knownProgramsOf(service);
-  if (programs.length === 0) return NO_READINESS_KEYS;
+  if (programs.length === 0) {
+    // With a copy of the data on each node, the servers' settings differ on purpose.
+    const { files, perHost = [] } = sharesData && knownServiceOf(service)?.settings || {};
+    const compare = files === undefined ? [] : await selectOnAny(hosts, files, EXISTS);
+    return { preflight: [], compare, compareExclude: compare.length === 0 ? [] : perHost };
+  }
   const commands = await runAllOrAbort(
     hosts,
     (host) => readServerCommand(host, service),
@@ -91,7 +102,7 @@ async function withoutBadZones(
   if (bad === undefined) return test;
   warn(
     `the preflight loads no zones, because ${shellCommand(test)} fails on ${bad.name}. Correct ` +
-      "the zone, and then run: hb check",
+      `the zone, and then add ${LOAD_ZONES} to the preflight with hb config edit`,
   );
   return test.filter((word) => word !== LOAD_ZONES);
 }

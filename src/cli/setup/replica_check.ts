@@ -1,12 +1,13 @@
 /** Chooses the checks of a replicated MariaDB from the servers' `read_only` settings. */
-import { type MariadbChecks, reportsReadOnly } from "../check/mariadb_checks.ts";
+import { type MariadbKind, readOnlyQueryOf } from "../../model/mod.ts";
+import { reportsReadOnly } from "./mariadb_status.ts";
 import { runAllOrAbort } from "../ssh/failure.ts";
 import type { RootShellHost } from "../ssh/host.ts";
 import type { RequestedCheck } from "./request.ts";
 
 export interface ReplicaCheck {
   /** Replaces the ping, if the servers allow that. */
-  readonly strict?: Pick<RequestedCheck, "command">;
+  readonly strict?: Pick<RequestedCheck, "database">;
   /** The first node that accepts writes. */
   readonly preferred?: string;
   readonly warnings: readonly string[];
@@ -14,14 +15,14 @@ export interface ReplicaCheck {
 
 export async function chooseReplicaCheck(
   service: string,
-  { query, writable }: MariadbChecks,
+  database: MariadbKind,
   hosts: readonly RootShellHost[],
 ): Promise<ReplicaCheck> {
   const servers = (await runAllOrAbort(
     hosts,
     async (host) =>
       (await host.unit(service)).isActive
-        ? [{ name: host.name, ...await host.runUtility(["sh", "-c", query]) }]
+        ? [{ name: host.name, ...await host.runUtility(["sh", "-c", readOnlyQueryOf(database)]) }]
         : [],
   )).flat();
   const readers = servers.filter(({ output }) => reportsReadOnly(output)).map(({ name }) => name);
@@ -31,7 +32,7 @@ export async function chooseReplicaCheck(
     preferred,
     warnings: [
       `Warning: weak health check: ${cause}. The virtual IP may go to a server that is read-only ` +
-      `or lacks writes. ${remedy}; hb check then prints a stricter check`,
+      `or lacks writes. ${remedy}; then set replicated = "${database}" in the group`,
     ],
   });
   const denied = servers.find(({ status }) => status !== 0);
@@ -50,5 +51,5 @@ export async function chooseReplicaCheck(
     `promotes nothing. If ${preferred} fails, no node has the virtual IP until it returns or ` +
     "you promote a replica. hb status warns of each read-only server",
   ];
-  return { strict: { command: [writable] }, preferred, warnings };
+  return { strict: { database }, preferred, warnings };
 }

@@ -1,12 +1,11 @@
 /** Checks the claim of `--replicated` before hb writes a new configuration. */
-import { shellCommand } from "../../base/mod.ts";
 import {
   lacksChannel,
-  mariadbChecksFor,
+  mariadbKindOf,
   reportsOwnQuorum,
   reportsSource,
-  testsWritable,
-} from "../check/mariadb_checks.ts";
+  sourcesQueryOf,
+} from "./mariadb_status.ts";
 import { findClient } from "./client_check.ts";
 import { abortProcedure, runAllOrAbort } from "../ssh/failure.ts";
 import type { RootShellHost } from "../ssh/host.ts";
@@ -29,14 +28,17 @@ export async function requireReplicationSource(
       "- To accept that a move may lose writes, add --local-data.",
     ].join("\n"));
   const client = await findClient(service, check.port, hosts);
-  const checks = typeof client === "string" ? null : mariadbChecksFor(shellCommand(client.command));
-  if (checks === null) {
+  const kind = typeof client === "string" ? undefined : mariadbKindOf(client.command);
+  if (kind === undefined) {
     const why = typeof client === "string" ? `, because ${client}` : "";
     return unverified(`hb cannot read the replication of ${service}${why}`);
   }
   const servers = await runAllOrAbort(
     hosts,
-    async (host) => ({ name: host.name, ...await host.runUtility(["sh", "-c", checks.sources]) }),
+    async (host) => ({
+      name: host.name,
+      ...await host.runUtility(["sh", "-c", sourcesQueryOf(kind)]),
+    }),
   );
   const unknown = servers.filter(({ status }) => status !== 0).map(({ name }) => name);
   if (unknown.length > 0) {
@@ -66,7 +68,7 @@ export async function requireReplicationSource(
       "- Start that replication, or turn read_only on for the replica. Then repeat the command.",
     ].join("\n"));
   }
-  if (testsWritable(resolved?.command)) return {};
+  if (resolved?.database !== undefined) return {};
   return check.kind === "command"
     ? unverified(
       `hb found no writable ${service}, so its check would be only a ping`,

@@ -6,6 +6,7 @@ import {
   type GroupConfig,
   isCheapToRestart,
   knownServiceOf,
+  type MariadbKind,
   type ResourceConfig,
   WEB_SERVERS,
 } from "../../model/mod.ts";
@@ -92,6 +93,8 @@ export interface RequestedCheck {
   readonly address?: string;
   /** Set by `resolveCheck`. */
   readonly command?: readonly string[];
+  /** With `--replicated`: the loader derives the check of this database, in place of `command`. */
+  readonly database?: MariadbKind;
   readonly user?: string;
   /** The details of an HTTP check that `--url` specifies. The path includes the query. */
   readonly page?: { readonly scheme: string; readonly path: string; readonly host?: string };

@@ -106,7 +106,8 @@ export async function narrowCheck(
   if (accepted === undefined || seen[0] === undefined) {
     return io.printError(
       `Warning: weak health check: hb could not request the page of ${id}, so the ` +
-        "check also accepts 401, 403 and 404. For the remedy, run: hb check",
+        "check also accepts 401, 403 and 404. If the page answers with neither 403 nor 404, run: " +
+        commandToAccept(id, statusesWith([UNAUTHORIZED])),
     );
   }
   // A fresh host may fail the new check until it has received the site.

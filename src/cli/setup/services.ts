@@ -19,8 +19,9 @@ import {
   statelessResourcesOf,
   WEB_SERVERS,
 } from "../../model/mod.ts";
+import { withDatabaseDefaults } from "../../engine/executor/mod.ts";
 import { PAGE_ERRORS } from "../../views/status/mod.ts";
-import { reportsReadOnly } from "../check/mariadb_checks.ts";
+import { reportsReadOnly } from "./mariadb_status.ts";
 import { findSlowStoppingServices } from "../check/slow_stop.ts";
 import { runAllOrAbort } from "../ssh/failure.ts";
 import type { RequestTarget } from "./final_request.ts";
@@ -232,7 +233,7 @@ export async function checkService(
   if (healthCheckEndpointOnVirtualIp(resource, [vip]) !== null) return;
   const unit = await getLoadedSystemdUnitOrFail(host, name);
   await checkPort(host, unit, { host: vip, port });
-  const followed = resource.params["command"];
+  const followed = withDatabaseDefaults(resource).params["command"];
   if (followed === undefined) return;
   const { status, output } = await host.runUtility(["sh", "-c", followed]);
   if (status !== 0 && !reportsReadOnly(output)) {

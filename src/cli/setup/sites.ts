@@ -7,6 +7,7 @@ import {
   addConfigObject,
   composeTomlEdits,
   configuredVipAddresses,
+  insertTomlItem,
   listConfigObjects,
 } from "../../config/mod.ts";
 import {
@@ -63,10 +64,14 @@ export function unitsToUse(config: ClusterConfig, service: ResourceConfig): read
   return [unitOf(config, service.id), ...hasSingleInstance ? [home] : []];
 }
 
-/** Adds the constraints that tie the site to each unit. */
+/** Ties the site to each unit. Only a group has the key `uses`, and only for a stateless resource. */
 export function tieSite(text: string, site: string, units: readonly Unit[]): string {
   const written = listConfigObjects(text).map(({ name }) => name);
-  const edits = units.flatMap(({ name, clone }) => {
+  const isGroup = listConfigObjects(text).some(({ kind, name }) =>
+    kind === "group" && name === site
+  );
+  const edits = units.flatMap(({ name, clone, isGroup: hasMembers }) => {
+    if (isGroup && clone && !hasMembers) return [insertTomlItem(["group", site, "uses"], clone.of)];
     // The file does not name a clone that `stateless = true` generates.
     const primary = written.includes(name) ? name : clone?.of ?? name;
     return [

@@ -1,7 +1,7 @@
 /** Verifies a cluster after its nodes have started. */
 import type { Millis, ResourceConfig } from "../../model/mod.ts";
 import type { ClusterStatusSnapshot, NodeView, ResourceView } from "../../engine/node/mod.ts";
-import { reportsReadOnly } from "../check/mariadb_checks.ts";
+import { reportsReadOnly } from "./mariadb_status.ts";
 import type { CliIo } from "../io.ts";
 import { type RequestTarget, sendFinalRequest } from "./final_request.ts";
 import { fetchClusterSnapshotViaHost } from "../ssh/cluster_status.ts";

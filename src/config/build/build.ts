@@ -74,6 +74,8 @@ export function buildConfig(
       name: asUnitName(group.name),
       prefer: group.prefer.map(asNodeName),
       members: group.members.map(asResourceId),
+      ...group.uses?.length ? { uses: group.uses } : {},
+      ...group.replicated === null ? {} : { replicated: group.replicated },
       meta: toConfigFieldsOmittingUnset(
         { ...FAILURE_AND_STICKINESS_SCHEMA, ...META_ATTRIBUTES_SCHEMA },
         group,

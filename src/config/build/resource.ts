@@ -7,6 +7,7 @@ import {
   type ActionWithConfigurableTimeout,
   asNodeName,
   asResourceId,
+  knownDefaultsOf,
   type Millis,
   type OnFail,
   type ResourceConfig,
@@ -34,6 +35,9 @@ export function buildResourceConfig(
     interval: defaults.monitor,
     onFail: defaults.operation.on_fail,
   });
+  const known = resource.known_service ? knownDefaultsOf(agent) : {};
+  const preflight = resource.preflight ?? known.preflight;
+  const check = resource.check === null ? known.check : buildHealthCheck(resource.check, monitors);
   return {
     id: asResourceId(name),
     agent,
@@ -49,10 +53,11 @@ export function buildResourceConfig(
     // As in Pacemaker, clone instances default to a stickiness of 1, so they do not move between
     // nodes with equal scores.
     stickiness: inherited("stickiness") ?? (clone === undefined && !resource.stateless ? 0 : 1),
-    ...resource.check === null ? {} : { check: buildHealthCheck(resource.check, monitors) },
+    ...resource.known_service ? { knownService: true } : {},
+    ...check && { check },
     ...resource.overlap === true ? { overlap: true } : {},
     ...resource.stateless === true ? { stateless: true } : {},
-    ...resource.preflight?.length ? { preflight: resource.preflight } : {},
+    ...preflight?.length ? { preflight } : {},
     ...resource.on_drain?.length ? { onDrain: resource.on_drain } : {},
     ...resource.compare?.length ? { compare: resource.compare } : {},
     ...resource.compare_exclude?.length ? { compareExclude: resource.compare_exclude } : {},

@@ -19,6 +19,7 @@ import {
   DEFAULT_FENCING_CONFIG,
   DIGEST_LIST_SEPARATOR,
   formatAgentRef,
+  knownDefaultsOf,
   PACEMAKER_DEFAULT_CLUSTER_OPTIONS,
   quorumDigestInput,
   type ResourceConfig,
@@ -63,6 +64,8 @@ export class ConfigDigests {
         canonical(value) === canonical(usual) ? {} : value;
       return this.#digest({
         ...Object.fromEntries(shared),
+        groups: config.groups.map((group) => ({ ...group, replication: undefined })),
+        resources: config.resources.map(withoutKnownDefaults),
         options: unlessUsual(config.options, PACEMAKER_DEFAULT_CLUSTER_OPTIONS),
         fencing: unlessUsual(config.fencing, DEFAULT_FENCING_CONFIG),
         // Omit `retryFailed` if it has its default value, so that the digest equals that of older
@@ -95,6 +98,16 @@ export class ConfigDigests {
       createHmac("sha256", key).update(text).digest("hex").slice(0, 16)
     ).join(DIGEST_LIST_SEPARATOR);
   }
+}
+
+/** A derived value is no part of the digest, so that a release can improve it. */
+function withoutKnownDefaults(resource: ResourceConfig): object {
+  if (!resource.knownService) return resource;
+  const derived = Object.entries(knownDefaultsOf(resource.agent))
+    .filter(([key, value]) =>
+      canonical(value) === canonical(resource[key as keyof ResourceConfig])
+    );
+  return { ...resource, ...Object.fromEntries(derived.map(([key]) => [key, "known"])) };
 }
 
 /**

@@ -115,9 +115,10 @@ function removeNames(
       const { kind, name, path, table } = object;
       if (isConstraintObject(object)) return pruneConstraint(object, isRemoved);
       if (kind !== "fence" && names.has(name)) return unsetTomlValue(path);
-      return arrayItemsOf(table.members).some(isRemoved)
-        ? removeTomlItems([...path, "members"], isRemoved)
-        : ok;
+      return composeTomlEdits(
+        ["members", "uses"].filter((key) => arrayItemsOf(table[key]).some(isRemoved))
+          .map((key) => removeTomlItems([...path, key], isRemoved)),
+      );
     }),
   );
 }

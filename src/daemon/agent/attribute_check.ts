@@ -13,6 +13,7 @@ import {
   nodeAttributeForCheckResult,
   type RawAgentRunResult,
   type ResourceAgentOperation,
+  withDatabaseDefaults,
 } from "../../engine/executor/mod.ts";
 import {
   advanceRiseFallCounter,
@@ -39,10 +40,11 @@ const exited = (status: number, reason = ""): RawAgentRunResult & { kind: "exite
 });
 
 export async function runCheckAgentOperation(
-  operation: ResourceAgentOperation,
+  given: ResourceAgentOperation,
   host: AgentExecutionEnvironment,
   signal: AbortSignal,
 ): Promise<RawAgentRunResult> {
+  const operation = { ...given, resource: withDatabaseDefaults(given.resource) };
   const { action, resource } = operation;
   const { params } = resource;
   const path = `${host.stateDir}/check-${resource.id}`;
@@ -100,7 +102,11 @@ function statusOf(
   if (params["warn"] === "false") return undefined;
   // Show only the program's name, because the rest of the command line may contain secrets.
   const program = /^[\w./-]+(?=\s|$)/.exec(params["command"] ?? "")?.[0] ?? "command";
-  return { name: params["file"] || program, state: healthy ? "passing" : "failing", detail };
+  return {
+    name: params["file"] || params["database"] || program,
+    state: healthy ? "passing" : "failing",
+    detail,
+  };
 }
 
 export async function validateAttributeCheck(

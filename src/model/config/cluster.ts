@@ -1,4 +1,5 @@
 /** The parsed and validated contents of cluster.toml. The file is the same on every node. */
+import type { MariadbKind } from "../databases/mariadb_client.ts";
 import type { NotifyScript } from "./notify.ts";
 import type {
   ColocationConstraint,
@@ -151,6 +152,13 @@ export interface GroupConfig {
   readonly name: UnitName;
   readonly prefer: readonly NodeName[];
   readonly members: readonly ResourceId[];
+  /** The stateless resources of other groups that it needs. */
+  readonly uses?: readonly string[];
+  readonly replicated?: MariadbKind | "other";
+  /** Derived: present for a replicated group. `client` is shell code that logs in locally. */
+  readonly replication?: {
+    readonly mariadb?: { readonly check: ResourceId; readonly client: string };
+  };
   /** The meta attributes that cluster.toml sets on the group. Its members inherit them. */
   readonly meta: ResourceMetaAttributes;
 }

@@ -125,4 +125,7 @@ export const RESOURCE_CONFIG_SCHEMA = v.object({
   /** Shell patterns for the files that `compare` omits. Never empty. */
   compareExclude: v.optional(v.array(v.string())),
 });
-export interface ResourceConfig extends Infer<typeof RESOURCE_CONFIG_SCHEMA> {}
+export interface ResourceConfig extends Infer<typeof RESOURCE_CONFIG_SCHEMA> {
+  /** `check` and `preflight` have their defaults from `knownDefaultsOf`. */
+  readonly knownService?: true;
+}

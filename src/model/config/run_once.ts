@@ -10,8 +10,8 @@ import { serviceOfAgent } from "../known_services.ts";
 import type { ResourceId } from "../names.ts";
 import { type AgentRef, isBuiltIn, isIpAddressAgent } from "./agent_ref.ts";
 import type { ClusterConfig } from "./cluster.ts";
+import { replicatedAddressesOf } from "./replication.ts";
 import type { ResourceConfig } from "./resource_config.ts";
-import { attributeNamesInRule } from "./rule.ts";
 import { isUniqueClone, type Unit, unitsOf } from "./unit.ts";
 
 /** The stock agents that make an address reachable. */
@@ -52,46 +52,4 @@ export function runsEverywhere(unit: Unit, { nodes }: ClusterConfig): boolean {
   const { cloneMax = Infinity, promotable, promotedMax = 1 } = unit.clone.meta;
   const runners = nodes.filter(({ witness }) => !witness).length;
   return Math.min(cloneMax, promotable ? promotedMax : Infinity) >= Math.max(2, runners);
-}
-
-interface ReplicatedGroup {
-  readonly name: string;
-  readonly addresses: readonly ResourceConfig[];
-  readonly checks: readonly ResourceConfig[];
-}
-
-/**
- * The groups before servers that replicate outside hb. Each server accepts writes, so only the
- * address keeps clients on one of them. `hb setup --replicated` gives such a group a location rule
- * on a check named `SERVICE-check`, whose clone is `SERVICE-check-clone`. A role check
- * (`warn = "false"`) follows another program's election, which has its own quorum.
- */
-export function replicatedGroupsOf(
-  { clones, groups, locations, resources }: ClusterConfig,
-): readonly ReplicatedGroup[] {
-  const cloned = new Set<string>(
-    clones.flatMap(({ name, of }) => name === `${of}-clone` ? of : []),
-  );
-  const all = resources.filter((one) => cloned.has(one.id) && isReplicaCheck(one));
-  return (all.length === 0 ? [] : groups).flatMap(({ name, members }) => {
-    const read = locations.flatMap(({ resource, where }) =>
-      resource === name && where.kind === "rule" ? attributeNamesInRule(where.rule) : []
-    );
-    const checks = all.filter(({ id }) => read.includes(id));
-    if (checks.length === 0) return [];
-    const addresses = resources.filter(({ id, agent }) =>
-      members.includes(id) && isIpAddressAgent(agent)
-    );
-    return { name, addresses, checks };
-  });
-}
-
-export const replicatedAddressesOf = (config: ClusterConfig): ReadonlySet<ResourceId> =>
-  new Set(replicatedGroupsOf(config).flatMap(({ addresses }) => addresses.map(({ id }) => id)));
-
-function isReplicaCheck({ id, agent, params }: ResourceConfig): boolean {
-  const [, service] = /^(.+)-check$/.exec(id) ?? [];
-  return service !== undefined && agent.type === "check" && isBuiltIn(agent) &&
-    params["fall"] !== undefined && params["warn"] !== "false" &&
-    !agentMayOverlap({ class: "systemd", type: service });
 }

@@ -1,7 +1,7 @@
-/** Recognizes the groups whose MariaDB or MySQL servers hb can query. */
+/** The groups whose MariaDB or MySQL servers hb can query. */
 import { getOrInsertComputed } from "../../base/mod.ts";
 import type { ClusterConfig } from "../config/cluster.ts";
-import { replicatedGroupsOf } from "../config/run_once.ts";
+import { addressesOfGroup } from "../config/replication.ts";
 import type { ResourceId } from "../names.ts";
 
 export interface MariadbGroup {
@@ -13,9 +13,6 @@ export interface MariadbGroup {
   readonly client: string;
 }
 
-/** The beginning of the check that `cli/check/mariadb_checks.ts` generates. */
-const CHECK = /^(HOME=~root (?:mariadb|mysql) .*?) -NBe "show variables like 'read_only'"/;
-
 const GROUPS = new WeakMap<ClusterConfig, readonly MariadbGroup[]>();
 
 /** Omits servers with their own quorum, whose addresses may overlap. */
@@ -24,14 +21,13 @@ export const mariadbGroupsOf = (config: ClusterConfig): readonly MariadbGroup[] 
     GROUPS,
     config,
     () =>
-      replicatedGroupsOf(config).flatMap(({ name, addresses, checks }) =>
-        addresses.every(({ overlap }) => overlap) ? [] : checks.flatMap(({ id, params }) => {
-          const [, client] = CHECK.exec(params["command"] ?? "") ?? [];
-          return client
-            ? { name, addresses: addresses.map(({ id }) => id), check: id, client }
-            : [];
-        }).slice(0, 1)
-      ),
+      config.groups.flatMap((group) => {
+        const { mariadb } = group.replication ?? {};
+        const addresses = mariadb === undefined ? [] : addressesOfGroup(group, config);
+        return mariadb === undefined || addresses.every(({ overlap }) => overlap)
+          ? []
+          : { name: group.name, addresses: addresses.map(({ id }) => id), ...mariadb };
+      }),
   );
 
 export const mariadbGroupOf = (config: ClusterConfig, unit: string): MariadbGroup | undefined =>

@@ -1,10 +1,7 @@
 /** Runs the real servers' syntax tests in their confinement, beside a web user's files. */
 import { assertEquals, assertMatch, assertNotMatch } from "@std/assert";
-import { adviseOnZones } from "../../../src/cli/check/zone_preflight.ts";
-import { parseConfig } from "../../../src/config/mod.ts";
 import { preflightShellCode, whyNoPreflightResult } from "../../../src/daemon/mod.ts";
 import { type FailingShell, findUserInfluence, readFileList } from "../../../src/files/mod.ts";
-import { TWO_NODES } from "../../support/cluster_config.ts";
 import { type BootedHost, bootProblem } from "../../support/lab/booted_host.ts";
 import { BootedLab } from "../../support/lab/booted_lab.ts";
 import { HB } from "../e2e/scenario.ts";
@@ -198,29 +195,6 @@ true 2>&- >>$log || { echo "Failed to open the audit log file: $log"; exit 1; };
       await host.write("/srv/named-checkconf", "#!/bin/sh\nid -un; exit 1", 0o755);
       assertEquals(await test(host, ["named", "/srv/named-checkconf"]), "www-data\n");
     });
-    await t.step(
-      "hb check tries BIND's zones without root's rights, and not for long",
-      async () => {
-        const parsed = parseConfig(
-          `[cluster]\nname = "c"\n${TWO_NODES}\n[[resource]]\nname = "dns"\n` +
-            'agent = "systemd:named"\nstateless = true\npreflight = ["named-checkconf"]\n',
-          "c.toml",
-        );
-        const runTool = async (argv: readonly [string, ...string[]]) => {
-          const { code, output } = await host.run(...argv);
-          return { status: code, output };
-        };
-        const advises = async (script: string): Promise<boolean> => {
-          const text = `#!/bin/sh\ntouch /srv/marker/zones\n${script}`;
-          await host.write("/usr/local/bin/named-checkconf", text, 0o755);
-          return (await adviseOnZones(parsed, "c.toml", { runTool })).length > 0;
-        };
-        assertEquals([await advises("exit 0"), await advises('[ "$1" != -z ]')], [true, false]);
-        assertEquals(await host.shell("ls /srv/marker"), "");
-        // It would pass without -z, if hb waited.
-        assertEquals(await advises('[ "$1" != -z ] && sleep 20'), true);
-      },
-    );
     await t.step("the journal gets no output", async () => {
       assertMatch(await test(host, haproxy("private")), /private\.cfg:2/);
       assertNotMatch(await host.shell("journalctl --sync; journalctl"), /MARKER|rott/);

@@ -1,8 +1,8 @@
 /** Runs the shell code of the MariaDB checks against a client that is a shell function. */
 import { assertEquals } from "@std/assert";
-import { mariadbChecksFor } from "../../../src/cli/check/mariadb_checks.ts";
+import { writableCheckOf } from "../../../src/model/mod.ts";
 
-const { writable } = mariadbChecksFor("mysqladmin --protocol=socket ping")!;
+const writable = writableCheckOf("mysql");
 const DOWN = "ERROR 2002 (HY000): Can't connect to local server through socket '/run/s' (2)";
 const DENIED = "ERROR 1045 (28000): Access denied for user 'root'@'localhost'";
 

@@ -1,11 +1,8 @@
 /** Tests which HTTP statuses a generated health check accepts. */
 import { assertEquals, assertMatch } from "@std/assert";
-import { parseConfig } from "../../../src/config/mod.ts";
-import { adviseOnStatuses } from "../../../src/cli/check/service_advice.ts";
 import { RootShellHost } from "../../../src/cli/ssh/host.ts";
 import { expectationFrom } from "../../../src/cli/setup/seen_status.ts";
 import { asNodeName } from "../../../src/model/mod.ts";
-import { TWO_NODES } from "../../support/cluster_config.ts";
 import { fakeShell } from "./fake_shell.ts";
 
 const expectationFor = (statuses: readonly number[], files: readonly string[] = []) =>
@@ -44,17 +41,4 @@ Deno.test("a first node without the page is the reference unless the files are e
     seenOn: "n2",
     lacking: ["n1"],
   });
-});
-
-Deno.test("hb check advises only on the statuses that hb setup wrote without evidence", () => {
-  const advise = (status: string): readonly string[] => {
-    const text = `[cluster]\nname = "c"\n${TWO_NODES}\n[[resource]]\nname = "s"\n` +
-      `agent = "systemd:nginx"\ncheck = { http = "http://127.0.0.1/", status = ${status} }\n`;
-    return adviseOnStatuses(parseConfig(text, "c.toml"), "c.toml")
-      .map(({ message }) => message.replace(/.* run: /, ""));
-  };
-  assertEquals(advise("[200, 204, 301, 302, 303, 307, 308, 401, 403, 404]"), [
-    "hb set resource.s.check.status '[200,204,301,302,303,307,308,401]'",
-  ]);
-  assertEquals(advise("[200, 204, 301, 302, 303, 307, 308, 404]"), []);
 });

@@ -35,22 +35,6 @@ Deno.test("hb check warns of a configuration that loses a known service's data o
   }
 });
 
-Deno.test("hb check gives the lines that replace the ping of a replicated MariaDB", async () => {
-  const advise = (line: string) => {
-    const parsed = parseConfig(
-      `[cluster]\nname = "c"\n${TWO_NODES}\n[[resource]]\nname = "s"\nagent = "ocf:hb:check"\n` +
-        `params = { ${line} }`,
-      "c.toml",
-    );
-    assertEquals(parsed.config?.name, "c");
-    return adviseOnServices(parsed, null, "c.toml", { runTool: () => Promise.reject() });
-  };
-  const [found] = await advise('command = "mysqladmin --protocol=socket --socket=/run/s ping"');
-  assertEquals([found?.message.split(":")[0], found?.isAdvice], ["Weak database check", true]);
-  const [line] = /command = "[^"]*--socket=\/run\/s (\\.|[^"])*"/.exec(found!.message)!;
-  assertEquals(await advise(line), []);
-});
-
 Deno.test("the manual lists the known services with their data and usual ports", () => {
   const DATA = { web: "none", proxy: "none", dns: "none", mail: "queue", data: "stored" };
   const rows = sectionText(readPage("docs/start/setup.md"), "## Known services").split("\n")

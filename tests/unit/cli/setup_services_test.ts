@@ -2,6 +2,7 @@
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { ok } from "../../../src/base/mod.ts";
 import { main } from "../../../src/cli/mod.ts";
+import { parseConfig } from "../../../src/config/mod.ts";
 import { fakeIo } from "./fake_io.ts";
 import { DNS_SERVICE, execStart, fakeShell, firewalld, type ShellReplies } from "./fake_shell.ts";
 
@@ -81,8 +82,13 @@ Deno.test("hb setup announces that it compares the ports of a stopped service la
 const unit = (line: string, more = ""): ShellReplies => ({
   EnvironmentFiles: execStart(line) + more,
 });
-const valueOf = (key: string, output: string): string | undefined =>
-  JSON.parse(new RegExp(`^ +${key} = (\\[.*\\]) #`, "m").exec(output)?.[1] ?? "null")?.join(" ");
+/** The value as the loader reads it from the planned file, so a derived one counts. */
+function valueOf(key: string, output: string): string | undefined {
+  const text = /cluster\.toml:\n((?: {2}.*\n|\n)*)/.exec(output)?.[1] ?? "";
+  const resource = parseConfig(text, "plan").config?.resources.at(-1);
+  const field = key.replace(/_(.)/, (_, letter) => letter.toUpperCase());
+  return (resource?.[field as "preflight"])?.join(" ");
+}
 
 Deno.test("the preflight of a known service tests the files that its unit names", async () => {
   const named = unit("/usr/sbin/named -u named -c /etc/n.conf");
@@ -315,7 +321,7 @@ Deno.test("with --replicated, hb setup requires a writable MariaDB, or warns tha
     const output = await plan(isStrict ? options : `${options} --local-data`, node1, node2);
     assertStringIncludes(output, text);
     assertStringIncludes(output, `prefer = ["${preferred}"]`);
-    assertEquals(/command = .*read_only/.test(output), isStrict, output);
+    assertEquals(output.includes('replicated = "mariadb"\n'), isStrict, output);
     assertEquals(output.includes("does not test the replication"), !isStrict);
   }
 });

@@ -101,7 +101,7 @@ Deno.test("a new site follows a single instance beside its server", async () => 
     },
   });
   await add(rig, BLOG);
-  assertEquals(tiesOf(rig, "blog"), ["blog-uses-stateless-nginx", "colocation-blog-with-web"]);
+  assertEquals(tiesOf(rig, "blog"), ["colocation-blog-with-web", "blog-uses-stateless-nginx"]);
   await add(rig, "--vip 192.168.1.102 --name web");
   assertEquals(membersOf(rig, "web"), "vip shop web-vip2");
 });

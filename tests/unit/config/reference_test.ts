@@ -98,6 +98,9 @@ function errorsOf(
   // Heartbeat 3 mode does not support clones, and a replica cannot be stateless.
   if (table.header === "[compat]" || key.key === "stateless") delete file.clone;
   if (key.key === "stateless") (file.resource as Table[]).length = 2;
+  if (key.key === "uses") {
+    (file.resource as Table[]).push({ name: "haproxy", agent: "systemd:haproxy", stateless: true });
+  }
   // Start with an empty link, because each kind of link accepts different keys.
   if (table.header === "[[link]]") file.link = [{}];
   const own = findOrCreateTable(table, file);

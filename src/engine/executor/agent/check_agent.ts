@@ -3,7 +3,15 @@
  * stores the result in a node attribute, which location rules can test. A failed check does not
  * count as a resource failure.
  */
-import { type AgentRef, isBuiltIn, type Millis, type ResourceConfig } from "../../../model/mod.ts";
+import {
+  type AgentRef,
+  asMariadbKind,
+  CLIENT_TIMERS,
+  isBuiltIn,
+  type Millis,
+  type ResourceConfig,
+  writableCheckOf,
+} from "../../../model/mod.ts";
 import { resourceIdWithoutInstanceNumber } from "../clone_traits.ts";
 import type { ResourceAgentOperation } from "../operation.ts";
 
@@ -22,10 +30,28 @@ export const nodeAttributeForCheckResult = ({ id, params }: ResourceConfig): str
 export const fileCheckWeightOf = (params: Params): number =>
   params["file"] ? Number(params["weight"] ?? 0) : 0;
 
+/** Supplies the command and the timers of a check with `database`, unless it has its own. */
+export function withDatabaseDefaults(resource: ResourceConfig): ResourceConfig {
+  const kind = asMariadbKind(resource.params["database"]);
+  if (kind === undefined) return resource;
+  const { timeout, fall } = CLIENT_TIMERS;
+  const defaults = {
+    command: writableCheckOf(kind),
+    timeout: `${timeout / 1000}`,
+    fall: `${fall}`,
+  };
+  return { ...resource, params: { ...defaults, ...resource.params } };
+}
+
 /** Returns the error in the parameters of `ocf:hb:check`, or null if they are valid. */
 export function explainInvalidCheckAgentParams(params: Params): string | null {
-  if (!params["command"] && !params["file"]) return "command is missing";
-  if (params["command"] && params["file"]) return "specify either command or file, not both";
+  if (params["database"] && !asMariadbKind(params["database"])) {
+    return `database must be mariadb or mysql, not ${params["database"]}`;
+  }
+  if (!params["command"] && !params["database"] && !params["file"]) return "command is missing";
+  if ((params["command"] || params["database"]) && params["file"]) {
+    return "specify either command or file, not both";
+  }
   for (const [names, pattern, requirement] of FORMATS) {
     const wrong = names.map((name) => params[name]).find((text) => text && !pattern.test(text));
     if (wrong !== undefined) return `${requirement}, not ${wrong}`;
@@ -67,6 +93,11 @@ status 0, otherwise 0. Clone the resource and test the attribute in a location r
 <parameter name="command">
 <longdesc lang="en">The command to run with /bin/sh. Exit status 0 means success. Specify either command or file.</longdesc>
 <shortdesc lang="en">Command</shortdesc>
+<content type="string"/>
+</parameter>
+<parameter name="database">
+<longdesc lang="en">mariadb or mysql: the default command then passes if the local server is writable. A group's replicated key sets this.</longdesc>
+<shortdesc lang="en">Replicated database</shortdesc>
 <content type="string"/>
 </parameter>
 <parameter name="name">

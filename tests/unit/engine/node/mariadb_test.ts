@@ -1,15 +1,9 @@
 /** The address of two MariaDB servers that replicate to each other. It starts on n1. */
 import { assert, assertEquals, assertMatch } from "@std/assert";
-import { mariadbChecksFor } from "../../../../src/cli/check/mariadb_checks.ts";
 import { outdatedReplicaNotes } from "../../../../src/cli/control/outdated_replicas.ts";
 import type { AdminOrAgentRequest } from "../../../../src/engine/node/mod.ts";
 import type { Channel, MariadbServer, NodeName, UnitName } from "../../../../src/model/mod.ts";
 import { n1, n2, ServiceRig } from "./service_rig.ts";
-
-const { writable } = mariadbChecksFor("mariadb-admin --protocol=socket ping")!;
-const TABLES = `[[clone]]\nname = "mariadb-check-clone"\nof = "mariadb-check"
-[[location]]\nresource = "main"\nscore = "-INFINITY"
-rule = "not_defined mariadb-check or mariadb-check lt 1"`;
 
 const unit = "main" as UnitName;
 const MOVE = { kind: "move", unit, to: n2 } as const;
@@ -29,16 +23,13 @@ class Servers extends ServiceRig {
   isPending = false;
 
   constructor(address: readonly string[] = []) {
-    const params = `params = { command = ${JSON.stringify(writable)}, fall = "3" }`;
     super({
       nodes: 2,
       groups: ["main: vip prefer n1"],
-      alone: ["mariadb-check"],
       resource: {
         vip: ['agent = "hb:vip"', 'params = { address = "10.0.0.9/24" }', ...address],
-        "mariadb-check": ['agent = "ocf:hb:check"', params],
       },
-      more: [TABLES],
+      group: ['replicated = "mariadb"'],
     });
     this.boot();
     for (const node of [n1, n2]) {
