@@ -63,10 +63,8 @@ bareHostScenario("hb setup finds, tests and uses fence devices", async (lab, con
     const proxmox = "--fencing proxmox://root@pam@n3";
     await expectExit(plan(`${vsphere} ${PASSWORD}`), 1, /n2: Certificate not trusted/);
     await expectExit(plan(`${proxmox} ${PASSWORD} --fence-insecure`), 0, /n2 = "101"/);
-    for (const host of nodes) {
-      await host.write("/usr/local/share/ca-certificates/n3.crt", certificate);
-      await host.shell("update-ca-certificates");
-    }
+    // update-ca-certificates is slow.
+    for (const host of nodes) await host.write("/etc/ssl/certs/ca-certificates.crt", certificate);
     await expectExit(plan(`${proxmox} ${WRONG}`), 1, /Fence login failed/);
     await expectExit(plan(`${vsphere} ${PASSWORD}`), 0, /n2 = "vm-n2"/, /ssl_secure/);
   });
