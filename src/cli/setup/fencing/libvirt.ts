@@ -13,7 +13,7 @@ import {
   type Survey,
 } from "./method.ts";
 
-const KEYS = ["ed25519", "ecdsa", "rsa"].map((type) => `/root/.ssh/id_${type}`);
+const DEFAULT_KEYS = "~root/.ssh/id_ed25519 ~root/.ssh/id_ecdsa ~root/.ssh/id_rsa";
 
 /** Before OpenSSH 8.4, ssh calls it only with a DISPLAY and no terminal. /tmp may be noexec. */
 const ASKPASS = `SSH_ASKPASS=$(mktemp -p /usr/local/bin .hb-askpass.XXXXXX)
@@ -38,7 +38,7 @@ export async function findLibvirtMachines(survey: Survey): Promise<Findings> {
   const { endpoints } = survey;
   const hypervisors = await runAllOrAbort(endpoints, async (endpoint): Promise<Hypervisor> => {
     const keys = await runAllOrAbort(survey.hosts, (host) => acceptedKeys(host, endpoint));
-    const key = KEYS.find((one) => keys.every((own) => own.includes(one)));
+    const key = keys[0]?.find((one) => keys.every((own) => own.includes(one)));
     const password = key === undefined ? await survey.password() : "";
     const [machines = []] = await runAllOrAbort(
       survey.hosts,
@@ -76,7 +76,7 @@ async function acceptedKeys(host: RootShellHost, endpoint: Endpoint): Promise<re
   }
   if (stderr.startsWith("ssh: ")) host.fail(`Fence device unreachable: ${lastLine(stderr)}`);
   const accepted: string[] = [];
-  for (const key of KEYS) {
+  for (const key of (await host.run(`echo ${DEFAULT_KEYS}`)).trim().split(" ")) {
     const login = sh`test -e ${key} && ` + ssh(endpoint, keyOptions(key), "true");
     if ((await host.shell.run(login)).status === 0) accepted.push(key);
   }
