@@ -2,6 +2,7 @@
  * `deno task bench` measures the built executable, and asserts nothing. Its subcommands are:
  * - `side-by-side [ROUNDS]` compares a move and a crash with other cluster managers.
  * - `incidents [OPTIONS]` compares the downtime in incidents with keepalived and Pacemaker.
+ * - `stack [ROUNDS]` compares a move and a power loss of a database's stack with Pacemaker.
  * - `idle [MINUTES [EXECUTABLE]]` compares the cost of an idle cluster with keepalived's.
  * - `costs [EXECUTABLE]` measures each command and request at two sizes, beside its floor.
  * - `setup-floor [EXECUTABLE]` does the same for `hb setup`, on booted hosts.
@@ -32,6 +33,7 @@ import { measureLargeSite } from "./large_site.ts";
 import { measureScheduler, measureSimulateCommand } from "./scheduler.ts";
 import { measureMemory } from "./memory.ts";
 import { compareSideBySide } from "./side_by_side.ts";
+import { compareStack } from "./stack.ts";
 import { printTable } from "./table.ts";
 import { compareVirtualIps, countStartsWithFalseNodeDeaths } from "./virtual_ips.ts";
 
@@ -52,6 +54,10 @@ if (problem !== null) {
 const [first, second, third = BOOTED_ROUNDS] = Deno.args;
 if (first === "incidents") {
   await compareIncidents(HB, Deno.args.slice(1));
+  Deno.exit(0);
+}
+if (first === "stack") {
+  await compareStack(HB, Number(second ?? BOOTED_ROUNDS));
   Deno.exit(0);
 }
 if (first === "idle" && Number(second ?? IDLE_MINUTES) > 0) {
@@ -111,7 +117,7 @@ if (first === "scheduler" && rounds >= 1) {
   Deno.exit(0);
 }
 console.error(
-  "Usage: deno task bench {incidents [OPTIONS] | side-by-side [ROUNDS] | " +
+  "Usage: deno task bench {incidents [OPTIONS] | {side-by-side|stack} [ROUNDS] | " +
     "idle [MINUTES [EXECUTABLE]] | " +
     "{costs|setup-floor|large-site|large-deploy} [EXECUTABLE] | " +
     "{memory|memory-uncompiled} [MINUTES] | virtual-ips [COUNT...] | " +

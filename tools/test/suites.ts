@@ -131,7 +131,7 @@ export const SUITES: readonly Suite[] = [
   {
     name: "journeys",
     tier: "ci",
-    files: below("system/hosts", "deploy fence_setup nmcli power"),
+    files: below("system/hosts", "stack deploy fence_setup nmcli power"),
     ...HOSTS,
     testsBytes: true,
   },

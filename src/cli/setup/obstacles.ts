@@ -1,6 +1,5 @@
 /** Collects the reasons against a plan, so that one run reports them all. */
 import { abortProcedure, ProcedureAbortedError } from "../ssh/failure.ts";
-import type { DataDoubt } from "./data_layout.ts";
 
 export class Obstacles {
   readonly #messages = new Set<string>();
@@ -10,7 +9,9 @@ export class Obstacles {
   }
 
   /** Records the doubts that no option can settle, and returns the others. */
-  takeRepairs(doubts: readonly DataDoubt[]): readonly DataDoubt[] {
+  takeRepairs<Doubt extends { readonly problem: string; readonly needsRepair?: boolean }>(
+    doubts: readonly Doubt[],
+  ): readonly Doubt[] {
     for (const { needsRepair, problem } of doubts) if (needsRepair) this.add(problem);
     return doubts.filter(({ needsRepair }) => !needsRepair);
   }

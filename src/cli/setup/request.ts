@@ -15,7 +15,7 @@ import { FENCING_OPTIONS, type FencingChoice, readFencing } from "./fencing/opti
 import { type ServicePort, tcpPortsOf } from "./listeners.ts";
 import type { ReadinessKeys } from "./readiness_keys.ts";
 import { readStack, type Stack, tierOf } from "./stack/request.ts";
-import type { SurveyedStack } from "./stack/survey.ts";
+import type { SurveyedStack } from "./stack/disks.ts";
 
 export interface SetupCommandOptions extends FencingChoice {
   /** The name of the cluster, which is also used for its resource group. */

@@ -77,7 +77,8 @@ export const setupCommand: Command = {
       purpose: "Cluster nginx",
     },
     {
-      args: "a b --vip 10.0.0.9 --disk /dev/sdb:/srv/data --service mariadb --service nginx",
+      args:
+        "a b --vip 10.0.0.9 --disk /dev/sdb:/srv --service mariadb --service nginx --fencing scsi",
       purpose: "Cluster an application with its database and disk",
     },
     {

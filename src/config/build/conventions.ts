@@ -11,7 +11,8 @@ import {
 } from "../../model/mod.ts";
 
 /** The generated query. It still counts after an edit of the names, or of the command around it. */
-const QUERY = /(?:^|\s)((?:mariadb|mysql) [^|;]*?) -NBe "show variables like 'read_only'"/;
+const QUERY =
+  /((?:\/[\w./-]*\/)?\b(?:mariadb|mysql) [^|;]*?) -NBe "show variables like 'read_only'"/;
 
 export function conventionalReplicationOf(
   group: GroupConfig,

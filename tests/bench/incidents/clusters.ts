@@ -142,10 +142,14 @@ const keepalived = (
   moveTo: () => "systemctl stop keepalived",
 });
 
-const DEFAULT_COROSYNC = COROSYNC_CONF.replaceAll(/^ *(token|wait_for_all):.*\n/gm, "");
+export const DEFAULT_COROSYNC = COROSYNC_CONF.replaceAll(/^ *(token|wait_for_all):.*\n/gm, "");
 
 /** The operations that the agent's metadata recommends, which `pcs resource create` would add. */
-const operationsXml = (id: string, interval: string, timeout: string): string => `<operations>
+export const operationsXml = (
+  id: string,
+  interval: string,
+  timeout: string,
+): string => `<operations>
 <op id="${id}-monitor" name="monitor" interval="${interval}" timeout="${timeout}"/>
 <op id="${id}-start" name="start" interval="0s" timeout="${timeout}"/>
 <op id="${id}-stop" name="stop" interval="0s" timeout="${timeout}"/>

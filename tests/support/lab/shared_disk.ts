@@ -1,5 +1,5 @@
 /**
- * A shared ext4 disk for booted hosts, and the things that use such a disk on a production host
+ * A shared disk for booted hosts, and the things that use such a disk on a production host
  * without hb's knowledge.
  */
 import { runOrThrow } from "../../../src/cli/demo/lab/command.ts";
@@ -34,23 +34,35 @@ export class SharedDisk implements AsyncDisposable {
     return disk;
   }
 
+  /** Creates a disk without a file system, large enough for XFS. */
+  static async blank(): Promise<SharedDisk> {
+    const disk = new SharedDisk(await Deno.makeTempDir({ prefix: "hb-disk-" }));
+    await runOrThrow(["truncate", "--size=400M", disk.#image]);
+    return disk;
+  }
+
   get #image(): string {
     return `${this.directory}/image`;
   }
 
-  /** Gives the host the device, also after a reboot, and a mount unit that is not started. */
-  async attach(host: BootedHost): Promise<void> {
+  /** Gives the host the device, also after a reboot. */
+  async attachDevice(host: BootedHost): Promise<void> {
     const loop = this.#loops.get(host) ??
       (await runOrThrow(["losetup", "--find", "--show", this.#image])).trim();
     this.#loops.set(host, loop);
     const numbers = (await runOrThrow(["stat", "-c", "%Hr:%Lr", loop])).trim();
     await host.write("/etc/tmpfiles.d/san.conf", `b+ ${DISK_DEVICE} 0600 - - - ${numbers}\n`);
+    await host.shell(`rm -f ${DISK_DEVICE} && systemd-tmpfiles --create san.conf`);
+  }
+
+  /** Also gives the host a mount unit that is not started. */
+  async attach(host: BootedHost): Promise<void> {
+    await this.attachDevice(host);
     await host.write(
       `${UNITS}/${MOUNT_UNIT}`,
       `[Mount]\nWhat=${DISK_DEVICE}\nWhere=${MOUNT_POINT}\nType=ext4\n`,
     );
-    await host.shell(`rm -f ${DISK_DEVICE} && systemd-tmpfiles --create san.conf &&
-      mkdir -p ${MOUNT_POINT} && systemctl daemon-reload`);
+    await host.shell(`mkdir -p ${MOUNT_POINT} && systemctl daemon-reload`);
   }
 
   /**
@@ -59,7 +71,11 @@ export class SharedDisk implements AsyncDisposable {
    */
   openOn(): readonly string[] {
     return [...this.#loops]
-      .filter(([, loop]) => unlessGone(() => Deno.statSync(loop.replace("/dev", "/sys/fs/ext4"))))
+      .filter(([, loop]) =>
+        ["ext4", "xfs"].some((type) =>
+          unlessGone(() => Deno.statSync(loop.replace("/dev", `/sys/fs/${type}`)))
+        )
+      )
       .map(([{ name }]) => name).sort();
   }
 

@@ -25,7 +25,10 @@ export class Client {
   /** The working directory of the client's commands. */
   readonly directory: string;
 
-  constructor(private readonly lab: BootedLab, private readonly service: Service) {
+  constructor(
+    private readonly lab: BootedLab,
+    private readonly service: Pick<Service, "request" | "stored" | "timeout">,
+  ) {
     this.directory = `${lab.shared}/client`;
     Deno.mkdirSync(this.directory);
   }

@@ -76,6 +76,8 @@ Deno.test("a released file keeps its protection, also after an edit of its names
     const [{ client = "" } = {}] = mariadbGroupsOf(load(tables));
     assertEquals(client, "HOME=~root mariadb --protocol=socket --socket=/run/s");
   }
+  const [moved] = mariadbGroupsOf(load(RELEASED.replace("~root mariadb", "~root /opt/db/mariadb")));
+  assertMatch(moved?.client ?? "", /^HOME=~root \/opt\/db\/mariadb --protocol/);
   // Release 0.10.0 computes this digest, and its nodes must agree during an upgrade.
   assertEquals(DIGESTS.ofConfig(load(RELEASED)), "d3597eeeb45dc7ce");
 });

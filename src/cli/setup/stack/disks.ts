@@ -9,7 +9,7 @@ import { shellCommand, shellProgram } from "../../../base/mod.ts";
 import { abortProcedure, runAllOrAbort } from "../../ssh/failure.ts";
 import type { RootShellHost } from "../../ssh/host.ts";
 import type { ProcedureStep } from "../../ssh/procedure.ts";
-import type { DiskRequest } from "./request.ts";
+import type { DiskRequest, Stack } from "./request.ts";
 import SCRIPT from "./disk.sh" with { type: "text" };
 
 export interface SurveyedDisk extends DiskRequest {
@@ -18,6 +18,19 @@ export interface SurveyedDisk extends DiskRequest {
   /** True if the directory has an entry. `path` is relative to the disk's root. */
   readonly isFilled: (path: string) => Promise<boolean>;
   readonly notes: readonly string[];
+}
+
+/** A disk whose survey has failed has only its request. */
+export type StackDisk = DiskRequest & Partial<SurveyedDisk>;
+
+export interface SurveyedStack extends Stack {
+  readonly disks: readonly StackDisk[];
+  /** The hosts on which the front has all that it needs. Elsewhere its answers prove nothing. */
+  readonly complete?: readonly RootShellHost[];
+  /** The file in which a service listens on the virtual IP, so that the address must precede it. */
+  readonly boundIn?: string;
+  /** The steps that prove that the nodes share the disks. */
+  readonly trials?: readonly ProcedureStep[];
 }
 
 type Facts = ReadonlyMap<string, string>;

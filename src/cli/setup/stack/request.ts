@@ -19,7 +19,7 @@ export interface Stack {
 }
 
 /** The start order. The address follows the servers, and a timer never delays it. */
-export const TIERS = ["data", "application", "server", "timer"] as const;
+const TIERS = ["data", "application", "server", "timer"] as const;
 
 export const tierOf = (unit: string): typeof TIERS[number] =>
   isTimer({ class: "systemd", type: unit })

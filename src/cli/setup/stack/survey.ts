@@ -5,21 +5,8 @@ import type { ProcedureStep } from "../../ssh/procedure.ts";
 import type { Obstacles } from "../obstacles.ts";
 import type { SetupRequest } from "../request.ts";
 import { getLoadedSystemdUnitOrFail } from "../services.ts";
-import { planDiskTrial, surveyDisk, type SurveyedDisk } from "./disks.ts";
-import { type DiskRequest, type Stack, tierOf } from "./request.ts";
-
-/** A disk whose survey has failed has only its request. */
-type StackDisk = DiskRequest & Partial<SurveyedDisk>;
-
-export interface SurveyedStack extends Stack {
-  readonly disks: readonly StackDisk[];
-  /** The hosts on which the front has all that it needs. Elsewhere its answers prove nothing. */
-  readonly complete?: readonly RootShellHost[];
-  /** The file in which a service listens on the virtual IP, so that the address must precede it. */
-  readonly boundIn?: string;
-  /** The steps that prove that the nodes share the disks. */
-  readonly trials?: readonly ProcedureStep[];
-}
+import { planDiskTrial, type StackDisk, surveyDisk } from "./disks.ts";
+import { tierOf } from "./request.ts";
 
 export async function surveyStack<Request extends SetupRequest>(
   request: Request,
