@@ -33,7 +33,7 @@ const primitive = (id: string, agent: string, params: Record<string, string>, op
     ).join("")
   }</instance_attributes>${operations}</primitive>`;
 
-/** What pcs writes for this stack. It has no fencing delay, which hb's pair has by default. */
+/** What pcs writes for this stack. It has no fencing delay. */
 function cibOf(php: string): string {
   const disk = primitive(
     "disk",
@@ -70,7 +70,7 @@ const MANAGERS: Readonly<Record<string, Manager>> = {
     move: (node) =>
       `crm_resource --move --resource web --node ${node} && crm_resource --wait && ` +
       "crm_resource --clear --resource web",
-    isSettled: "[ $(crm_node --list | grep -c member) = 2 ] && sleep 5 && crm_resource --wait",
+    isSettled: "corosync-quorumtool | grep -q '^Nodes: *2' && sleep 5 && crm_resource --wait",
   },
 };
 

@@ -136,7 +136,7 @@ export const SERVICE_OPTIONS: readonly CommandOption[] = [
     name: "service",
     value: "UNIT",
     many: true,
-    help: "A systemd service or timer that runs with the virtual IP; repeatable",
+    help: "A service or timer that runs with the virtual IP; repeatable",
   },
   {
     name: "disk",

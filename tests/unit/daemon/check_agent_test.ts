@@ -58,6 +58,7 @@ Deno.test("the check agent lists its parameters in OCF meta-data", async () => {
     metadata.ok && metadata.value.parameters.map(({ name }) => name),
     [
       "command",
+      "database",
       "name",
       "fall",
       "rise",
