@@ -41,7 +41,6 @@ import { protect } from "./protection.ts";
 import type { BackendRequest } from "./request.ts";
 import { getLoadedSystemdUnitOrFail, healthCheckEndpointOnVirtualIp } from "./services.ts";
 import { joinGroup, membersOfGroup, withSingleInstances } from "./stack/join.ts";
-import { tierOf } from "./stack/request.ts";
 import { surveyStack } from "./stack/survey.ts";
 import { awaitServiceRespondingOnVip } from "./verify.ts";
 
@@ -52,7 +51,7 @@ export async function planBackend(
   given: ParsedArgs,
   io: CliIo,
 ): Promise<ProcedurePlan> {
-  const { service, group, address, vip } = request;
+  const { group, address, vip } = request;
   const existing = findBackend(request, cluster);
   const finishWith = (backend: ResourceConfig) => async (timeout: Millis): Promise<void> => {
     const { check } = membersOfGroup(group, cluster.config)
@@ -71,7 +70,7 @@ export async function planBackend(
   const active =
     hosts.find(({ name }) => name === units.find((one) => one.name === group.name)?.holder) ??
       abortProcedure(
-        `${group.name} is not running, so hb cannot test ${service} in it; see hb status`,
+        `${group.name} is not running, so hb cannot test the new members in it; see hb status`,
       );
   const members = membersOfGroup(group, cluster.config);
   const groupDisks = mountPointsOf(members).map((directory) => ({ directory }));
@@ -93,7 +92,7 @@ export async function planBackend(
   );
   const { options, readiness, notes, doubts } = withoutOwnedDisks(found, cluster.config, given);
   const { disks, services, timers } = membersOf(options);
-  const hasState = !options.stateless && tierOf(service) !== "timer";
+  const hasState = !options.stateless && disks.length + services.length > 0;
   const base =
     hasState && (mayDrain(address) || disks.length > 0 && members.some((one) => one.stateless))
       ? withSingleInstances(cluster.text, group, cluster.config)
@@ -167,18 +166,24 @@ export async function planBackend(
         () => isWithdrawn(begun),
         "make sure that hb config does not list it",
       ),
-    finish: finishWith(added.find(({ id }) => id === resourceNameOf(options))!),
+    finish: finishWith(added.find(({ id }) => id === resourceNameOf(options)) ?? added[0]!),
   };
 }
 
-/** The member that an earlier run has added. */
-export const findBackend = (
-  { service, group }: BackendRequest,
+/** Returns the front if an earlier run has added all that the request names. */
+export function findBackend(
+  { service, stack, group }: BackendRequest,
   cluster: ClusterStatusConfigAndKeys,
-): ResourceConfig | undefined =>
-  membersOfGroup(group, cluster.config).find(({ agent }) =>
-    agent.class === "systemd" && agent.type === service
-  );
+): ResourceConfig | undefined {
+  const members = membersOfGroup(group, cluster.config);
+  const found = [
+    ...[...service === null ? [] : [service], ...stack?.supports ?? []]
+      .map((unit) => members.find(({ agent }) => agent.class === "systemd" && agent.type === unit)),
+    ...(stack?.disks ?? [])
+      .map(({ directory }) => members.find((one) => mountPointsOf([one]).includes(directory))),
+  ];
+  return found.includes(undefined) ? undefined : found[0];
+}
 
 function planTrial(
   host: RootShellHost,

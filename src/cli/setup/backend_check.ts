@@ -42,6 +42,7 @@ export async function chooseBackendCheck(
   all: readonly RootShellHost[],
   io: CliIo,
 ): Promise<RequestedCheck | null> {
+  if (service === null) return null;
   const units = await runAllOrAbort(
     all,
     (host) => getLoadedSystemdUnitOrFail(host, service),

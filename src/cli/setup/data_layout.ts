@@ -11,7 +11,7 @@ import {
   type Sharing,
   surveyStorage,
 } from "./shared_storage.ts";
-import { findMisplacedData } from "./stack/data.ts";
+import { findLocalUploads, findMisplacedData } from "./stack/data.ts";
 import { tierOf } from "./stack/request.ts";
 
 /** A service whose clients may not find their writes after a move. */
@@ -131,7 +131,9 @@ export async function chooseDataLayout(
   const [disk, ...others] = managed;
   if (disk !== undefined && data !== "local") {
     const problems = mayOverlap
-      ? []
+      ? serviceKindOf(service) !== "web" || data === "shared"
+        ? []
+        : await findLocalUploads([disk, ...others], hosts)
       : await findMisplacedData(service, storage, [disk, ...others], data === "shared", hosts);
     const doubts = problems.map((problem) => ({
       service,

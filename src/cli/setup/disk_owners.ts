@@ -70,7 +70,7 @@ export async function requireNoForeignDisk(
 ): Promise<void> {
   const { service, name, stack, stateless, replicated } = request;
   const managed = mountPointsOf(config.resources);
-  if (service === null || managed.length === 0 || stateless || replicated) return;
+  if (managed.length === 0 || stateless || replicated) return;
   for (const { device, directory } of stack?.disks ?? []) {
     const owner = config.resources.find((one) =>
       mountPointsOf([one]).some((point) => point === directory || one.params["device"] === device)
@@ -78,10 +78,10 @@ export async function requireNoForeignDisk(
     if (owner === undefined) continue;
     abortProcedure(
       `The resource ${owner.id} already manages that disk. ` +
-        joinAdvice(request, false, owner, config, given),
+        (service === null ? "Omit it" : joinAdvice(request, false, owner, config, given)),
     );
   }
-  for (const unit of [...stack?.supports ?? [], service]) {
+  for (const unit of [...stack?.supports ?? [], ...service === null ? [] : [service]]) {
     const { reached = [] } = await surveyStorage(unit, hosts, managed);
     const disks = reached.map((mountPoint) => ({ mountPoint }));
     unownedDisks(

@@ -67,9 +67,8 @@ export interface SetupRequest extends SetupCommandOptions {
   readonly weakness?: string;
 }
 
-/** A service for the group of a virtual IP that the cluster already has. */
+/** Services or disks for the group of a virtual IP that the cluster already has. */
 export interface BackendRequest extends SetupRequest {
-  readonly service: string;
   readonly group: GroupConfig;
   /** The resource of the virtual IP. */
   readonly address: ResourceConfig;

@@ -112,10 +112,11 @@ export const serviceAddCommand: Command = {
     const parsed = parseSetupRequest(given);
     if (!parsed.ok) return printUsageError("service add", parsed.problem, io);
     const named = given.values.get("name");
-    if (named === undefined && parsed.value.service === null) {
+    if (named === undefined && parsed.value.service === null && !parsed.value.stack) {
       return printUsageError("service add", "specify --service, or --name for only an address", io);
     }
-    const stem = named ?? resourceNameOf({ ...parsed.value, name: "", replicated: false });
+    const stem = named ??
+      (resourceNameOf({ ...parsed.value, name: "", replicated: false }) || "disk");
     const request = { ...parsed.value, name: named ?? `${stem}-group`, vipName: `${stem}-vip` };
     const plan = (connect: Connect) => planAddition(request, connect, given, io);
     return runProcedure("service add", given.operands, plan, given, io);
@@ -244,7 +245,7 @@ function asBackend(
   const { service, vip, replicated } = request;
   const address = resourceOfVirtualIp(config, vip);
   const group = address && config.groups.find(({ members }) => members.includes(address.id));
-  if (!address || !group || service === null || replicated) return null;
+  if (!address || !group || (service === null && !request.stack) || replicated) return null;
   if ((values.get("name") ?? group.name) !== group.name) return null;
   const choosesKind = !values.has("check");
   return { ...request, name: group.name, service, group, address, choosesKind };
@@ -267,7 +268,7 @@ function requireOwnGroup(request: SetupRequest, cluster: ClusterStatusConfigAndK
 }
 
 function requireNewService({ service, stack }: SetupRequest, config: ClusterConfig): void {
-  for (const unit of stack?.supports ?? []) {
+  for (const unit of stack ? [...stack.supports, service] : []) {
     const { id } = resourceOfService(config, unit) ?? {};
     if (id !== undefined) abortProcedure(`The resource ${id} already manages ${unit}; omit it`);
   }

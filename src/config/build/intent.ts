@@ -7,6 +7,7 @@ import {
   attributeNamesInRule,
   type ClusterConfig,
   type GroupConfig,
+  INFINITY,
   mariadbClientOf,
   placementChecksOf,
   statelessUseId,
@@ -55,7 +56,8 @@ function replicaTables(group: string, database: string, draft: ParsedConfigTable
   const check = own?.name ?? unused(`${database}-check`);
   const attribute = own?.params?.["name"] || check;
   const isRead = draft.location?.some((one) =>
-    one?.resource?.name === group && one.rule && attributeNamesInRule(one.rule).includes(attribute)
+    one?.resource?.name === group && one.score === -INFINITY && one.rule &&
+    attributeNamesInRule(one.rule).includes(attribute)
   );
   return {
     ...own === undefined &&

@@ -80,9 +80,21 @@ export class FenceOperationRunner {
   }
 
   async #monitor(operation: FenceAgentOperation): Promise<FenceAgentResult> {
-    const { outcome, isCancelled } = await this.#runCancellable(operation, this.#monitors);
-    return isCancelled
-      ? failedFenceOutcome("monitor cancelled because the device is needed to fence a node")
+    const { agent, targets } = operation.device;
+    const { node } = this.host;
+    // libvirt reports a machine that has migrated to another hypervisor as off.
+    const asksForSelf = agent.kind === "fence" && agent.name === "fence_virsh" && node in targets;
+    const { outcome, isCancelled } = await this.#runCancellable(
+      asksForSelf ? { ...operation, action: "status", target: node } : operation,
+      this.#monitors,
+    );
+    if (isCancelled) {
+      return failedFenceOutcome("monitor cancelled because the device is needed to fence a node");
+    }
+    return asksForSelf && outcome.kind === "isOff"
+      ? failedFenceOutcome(
+        `it reports the running node ${node} as off. Undefine that machine, and correct the device`,
+      )
       : outcome;
   }
 

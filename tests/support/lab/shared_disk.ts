@@ -46,13 +46,14 @@ export class SharedDisk implements AsyncDisposable {
   }
 
   /** Gives the host the device, also after a reboot. */
-  async attachDevice(host: BootedHost): Promise<void> {
+  async attachDevice(host: BootedHost, device = DISK_DEVICE): Promise<void> {
     const loop = this.#loops.get(host) ??
       (await runOrThrow(["losetup", "--find", "--show", this.#image])).trim();
     this.#loops.set(host, loop);
     const numbers = (await runOrThrow(["stat", "-c", "%Hr:%Lr", loop])).trim();
-    await host.write("/etc/tmpfiles.d/san.conf", `b+ ${DISK_DEVICE} 0600 - - - ${numbers}\n`);
-    await host.shell(`rm -f ${DISK_DEVICE} && systemd-tmpfiles --create san.conf`);
+    const file = `/etc/tmpfiles.d/${device.replace("/dev/", "")}.conf`;
+    await host.write(file, `b+ ${device} 0600 - - - ${numbers}\n`);
+    await host.shell(`rm -f ${device} && systemd-tmpfiles --create ${file}`);
   }
 
   /** Also gives the host a mount unit that is not started. */

@@ -102,7 +102,7 @@ async function preferNamedSite(pair: Pair): Promise<void> {
         "/etc/nginx/conf.d/docs.conf",
         `server { listen 80; server_name docs.test; root ${root}; }`,
       );
-    const deploy = () => active.run("hb deploy nginx --yes");
+    const deploy = () => active.hb("deploy", "nginx", "--yes");
     const statusesAre = (pattern: RegExp) =>
       pair.awaitStatuses(`${pattern}`, (all) => all.every(({ output }) => pattern.test(output)));
     // No check names this site, and its pages are on one node.

@@ -189,7 +189,7 @@ bareHostScenario(
     await expectExit(
       n1.hb("config"),
       0,
-      /known_service = true # each node runs nginx -t/,
+      /preflight = \["nginx", "-t"\]/,
       /compare = \["\/etc\/nginx"\]/,
     );
     await until("a node serves", EVENTUAL_TIMEOUT_MS, async () => /^n\d$/.test(await page(8443)));

@@ -3,7 +3,7 @@ import { assert, assertEquals } from "@std/assert";
 import { until } from "../../../src/cli/demo/lab/mod.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
 import { SharedDisk } from "../../support/lab/shared_disk.ts";
-import { EVENTUAL_TIMEOUT_MS } from "../e2e/scenario.ts";
+import { EVENTUAL_TIMEOUT_MS, SERVICE_ADDRESS } from "../e2e/scenario.ts";
 import { expectExit } from "./expect_exit.ts";
 import { bareHostScenario } from "./host_scenario.ts";
 import { StackHosts } from "./stack_hosts.ts";
@@ -34,18 +34,22 @@ bareHostScenario("one command builds a stack that loses no write", async (lab, c
 
   await step("one run reports every obstacle", async () => {
     await n2.shell(
-      `echo '/dev/san /srv/data xfs nofail' >>/etc/fstab; mv /usr/sbin/fence_virsh /opt`,
+      `echo '/dev/san /srv/data xfs nofail' >>/etc/fstab; mv /usr/sbin/fence_virsh /opt
+      install -d -o www-data /var/www/html/uploads`,
     );
     await expectExit(
       setUp(),
       1,
       /has no file system.*\n +mkfs.xfs/,
       /mariadb keeps it in \/var\/lib\/mysql/,
+      /web server can write to \/var\/www\/html\/uploads,/,
       /n2: systemd mounts \/dev\/san/,
       /n2: fence_virsh is not installed/,
       /Nothing was changed/,
     );
-    await n2.shell("sed -i /san/d /etc/fstab; mv /opt/fence_virsh /usr/sbin");
+    await n2.shell(
+      "sed -i /san/d /etc/fstab; mv /opt/fence_virsh /usr/sbin; rmdir /var/www/html/uploads",
+    );
   });
 
   await step("the copy of a disk is refused before a service stops", async () => {
@@ -94,17 +98,40 @@ bareHostScenario("one command builds a stack that loses no write", async (lab, c
     await expectExit(n2.run("systemctl", "is-active", "backup.timer"), 3);
   });
 
-  await event("a move waits for a job on the disk, and ends one elsewhere", n2, async () => {
-    const startJob = (place: string) =>
-      n1.shell(`echo ${place} >/var/tmp/place; systemctl restart --no-block backup; sleep 1`);
-    await startJob("/srv/data");
-    await expectExit(n1.hb("move", "web"), 1, /backup\.service/);
-    await startJob("/");
-    await expectExit(n1.hb("move", "web"), 0);
-    await expectExit(n1.run("systemctl", "is-active", "backup"), 3);
-    await expectExit(n2.run("systemctl", "is-active", "backup.timer"), 0);
-    await expectExit(n2.run("test", "-e", "/var/tmp/runs"), 1);
+  await using second = await SharedDisk.create();
+  await step("a second disk joins, and is not ignored beside a known service", async () => {
+    for (const host of [n1, n2]) await second.attachDevice(host, "/dev/san2");
+    const add = [
+      "service",
+      "add",
+      "--vip",
+      SERVICE_ADDRESS,
+      "--disk",
+      "/dev/san2:/srv/more",
+      "--yes",
+    ];
+    const before = await databasePid(n1);
+    await expectExit(n1.hb(...add, "--service", "mariadb"), 1, /already manages mariadb; omit it/);
+    await expectExit(n1.hb(...add), 0);
+    assertEquals([await databasePid(n1), second.openOn()], [before, ["n1"]]);
   });
+
+  await event(
+    "a job refuses a move even without an open file, and --force ends it",
+    n2,
+    async () => {
+      const startJob = (place: string) =>
+        n1.shell(`echo ${place} >/var/tmp/place; systemctl restart --no-block backup; sleep 1`);
+      await startJob("/srv/data");
+      await expectExit(n1.hb("move", "web"), 1, /backup\.service/);
+      await startJob("/");
+      await expectExit(n1.hb("move", "web"), 1, /backup\.service/);
+      await expectExit(n1.hb("move", "web", "--force"), 0);
+      await expectExit(n1.run("systemctl", "is-active", "backup"), 3);
+      await expectExit(n2.run("systemctl", "is-active", "backup.timer"), 0);
+      await expectExit(n2.run("test", "-e", "/var/tmp/runs"), 1);
+    },
+  );
 
   await event("the active node reboots", n1, () => n2.run("systemctl", "reboot"));
   await event("the other node reboots", n2, () => n1.run("systemctl", "reboot"));

@@ -59,6 +59,8 @@ Deno.test("replicated derives a check, its clone and its rule, whatever the name
   const own = '[[resource]]\nname = "mine"\nagent = "ocf:hb:check"\n' +
     'params = { database = "mariadb", command = "/usr/local/bin/is-fit", name = "fit" }\n';
   assertEquals(protectionOf(tables + own), [["db-vip"], ["mine"]]);
+  const preference = '[[location]]\nresource = "db"\nrule = "mariadb-check gt 0"\nscore = 5\n';
+  assertEquals(load(tables + preference).locations.length, 2);
   assertEquals(protectionOf(site("db", 9, 'replicated = "other"')), [["db-vip"], []]);
   assertEquals(protectionOf(site("db", 9, "")), [[], []]);
 });

@@ -92,7 +92,8 @@ async function readPassword({ passwordFile, endpoints }: DeviceChoice, io: CliIo
   }
   const text = await io.readFile(passwordFile);
   if (!text.ok) abortProcedure(`Cannot read ${passwordFile}: ${text.problem}`);
-  return /^(.+)\r?\n?$/.exec(text.value)?.[1] ??
+  // The agents strip it too.
+  return /^.+$/.exec(text.value.trim())?.[0] ??
     abortProcedure(`${passwordFile} must contain only the password, on one line.`);
 }
 

@@ -31,11 +31,14 @@ export async function findReservableDisks({ config, hosts }: Survey): Promise<Fi
             "Choose another method for --fencing.",
         );
       }
-      const foreign = stdout.match(/(?<=^\s+0x)\w+$/gm)?.find((key) => !keys.includes(key));
-      if (foreign !== undefined) {
+      const registered = stdout.match(/(?<=^\s+0x)\w+$/gm) ?? [];
+      if (registered.some((key) => !keys.includes(key))) {
         host.fail(
-          `Disk reserved: ${disk} has the key 0x${foreign} of another cluster or node. If that ` +
-            `is permanently off, run: sg_persist -o -I -S 1 ${disk} && sg_persist -o -C -K 1 ${disk}`,
+          `Disk reserved: ${disk} has keys of another cluster or node. This command locks out the ` +
+            `owners of all its keys (${
+              registered.map((key) => `0x${key}`).join(", ")
+            }), so run it ` +
+            `only if none of them uses the disk: sg_persist -o -I -S 1 ${disk} && sg_persist -o -C -K 1 ${disk}`,
         );
       }
     });

@@ -28,10 +28,12 @@ export async function findMisplacedData(
     const disk = disks.findLast(({ directory }) => isWithin(path, directory));
     if (disk === undefined && sharing === "local") {
       problems.push(await describeMove(service, path, disks[0], hosts[0]!));
-    } else if (await disk?.isFilled?.(path.slice(disk.directory.length + 1)) === false) {
+    } else if (
+      !isStated && await disk?.isFilled?.(path.slice(disk.directory.length + 1)) === false
+    ) {
       problems.push(
         `The data is not on the disk: ${service} uses ${path}, which is missing or empty on ` +
-          `${disk?.device}. Mount the disk on one node, and copy the data there with cp -a`,
+          `${disk?.device}. Mount the disk on one node, and copy the data there with cp -a. If there is none yet, add --shared-data`,
       );
     } else if (disk !== undefined) {
       problems.push(
@@ -47,6 +49,30 @@ export async function findMisplacedData(
       disks[0].directory
     }. Move its data there and correct the unit on every node. If ` +
     "it writes nothing there that a failover needs, add --shared-data",
+  ];
+}
+
+/** A web application's uploads are in a directory that the server's workers can write. */
+const FIND_UPLOADS = `for user in www-data apache nginx; do id -u $user >/dev/null 2>&1 || continue
+timeout 10 find /var/www /usr/share/nginx /srv -xdev "$@" -type d \\( -user $user -perm -200 -o -group $user -perm -020 -o -perm -002 \\) -print -prune 2>/dev/null
+done | sort -u | head -n 5`;
+
+export async function findLocalUploads(
+  disks: readonly [StackDisk, ...StackDisk[]],
+  hosts: readonly RootShellHost[],
+): Promise<readonly string[]> {
+  const pruned = disks.flatMap(({ directory }) => ["-path", directory, "-prune", "-o"]);
+  const found = await runAllOrAbort(
+    hosts,
+    (host) => host.run(shellCommand(["sh", "-c", FIND_UPLOADS, "hb-uploads", ...pruned])),
+  );
+  const paths = [...new Set(found.flatMap((text) => text.match(/.+/g) ?? []))];
+  return paths.length === 0 ? [] : [
+    `The data may not be on the disk: the web server can write to ${paths.join(", ")}, which a ` +
+    `failover leaves behind. Move that to ${
+      disks[0].directory
+    } on the node with the valid files, and ` +
+    "link to it on every node. If clients store nothing there, add --shared-data",
   ];
 }
 

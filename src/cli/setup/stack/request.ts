@@ -44,7 +44,6 @@ export function readStack(
   const disks = readDisks(lists.get("disk") ?? []);
   if (!disks.ok) return disks;
   if (units.length < 2 && disks.value.length === 0) return ok({ service });
-  if (service === null) return refuse("--disk requires --service");
   const supports = units.filter((one) => one !== service);
   return ok({ service, stack: { disks: disks.value, supports } });
 }

@@ -13,8 +13,8 @@ export async function surveyStack<Request extends SetupRequest>(
   hosts: readonly RootShellHost[],
   obstacles: Obstacles,
 ): Promise<Request> {
-  const { stack, service, vip } = request;
-  if (stack === undefined || service === null) return request;
+  const { stack, vip } = request;
+  if (stack === undefined) return request;
   const disks: StackDisk[] = [];
   const trials: ProcedureStep[] = [];
   for (const typed of stack.disks) {

@@ -29,6 +29,8 @@ import { findWriteFault } from "./read_only.ts";
 import { isFree } from "./release.ts";
 import { isMounted, scanDisks } from "./scan.ts";
 import { type AskKernel, askKernelWith } from "./users/client.ts";
+import { unitOf } from "./users/format.ts";
+import { findRunningJobs } from "./users/jobs.ts";
 import { strangersAmong } from "./users/strangers.ts";
 
 const PART = "the disk scan";
@@ -219,7 +221,8 @@ export class DiskWatch {
     if (stopped.length === 0) return [];
     const targets = stopped.map(({ target }) => target);
     const answers = await this.ask({ kind: "inspect", targets }, 2 * TOOL_TIMEOUT);
-    return stopped.flatMap(({ mount: { resource, path } }) => {
+    const all: DiskLedger["strangers"][number][] = [];
+    for (const { mount: { resource, path } } of stopped) {
       const users = answers.flatMap((one) =>
         one.kind === "finding" && one.path === path ? one.users : []
       );
@@ -229,8 +232,11 @@ export class DiskWatch {
         clone && members.some(({ id }) => id === resource)
       );
       const stopping = tied.flatMap(({ clone, members }) => clone && !isCloned ? [] : members);
-      const found = strangersAmong(users, stopping, this.#survey.units);
-      return found.length === 0 ? [] : { resource, path, users: found };
-    });
+      const jobs = (await findRunningJobs(stopping, this.run))
+        .filter((job) => !users.some((one) => unitOf(one) === unitOf(job)));
+      const found = strangersAmong([...users, ...jobs], stopping, this.#survey.units);
+      if (found.length > 0) all.push({ resource, path, users: found });
+    }
+    return all;
   }
 }

@@ -1,0 +1,31 @@
+/** The running job of a member's timer counts as a user of the disk, even without an open file. */
+import { unitListOf } from "../../../../engine/executor/mod.ts";
+import type { RunUtility } from "../../../../host/system/utility.ts";
+import { isTimer, type ResourceConfig } from "../../../../model/mod.ts";
+import { showUnitsWith } from "../../../agent/show_units.ts";
+import type { User } from "./format.ts";
+
+export async function findRunningJobs(
+  resources: readonly ResourceConfig[],
+  run: RunUtility,
+): Promise<readonly User[]> {
+  const timers = resources.flatMap(({ agent }) => isTimer(agent) ? agent.type : []);
+  if (timers.length === 0) return [];
+  const show = showUnitsWith(run);
+  const shown = await show(timers, ["Triggers"]);
+  const names = shown.ok
+    ? [...shown.value.values()].flatMap((one) => unitListOf(one, "Triggers"))
+    : [];
+  const jobs = await show(names, ["Id", "MainPID"]);
+  return (jobs.ok ? [...jobs.value] : []).flatMap(([unit, properties]) => {
+    const pid = Number(properties.get("MainPID"));
+    const user = {
+      name: "a job",
+      cgroup: `/${unit}`,
+      resource: null,
+      isFromHb: false,
+      hasTerminal: false,
+    };
+    return pid > 0 ? { pid, ...user } : [];
+  });
+}
