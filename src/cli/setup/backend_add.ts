@@ -8,6 +8,7 @@
 import {
   healthCheckEndpoint,
   isDiskAgent,
+  isServiceAgent,
   isTimer,
   mayDrain,
   type Millis,
@@ -41,7 +42,8 @@ import { protect } from "./protection.ts";
 import type { BackendRequest } from "./request.ts";
 import { getLoadedSystemdUnitOrFail, healthCheckEndpointOnVirtualIp } from "./services.ts";
 import { joinGroup, membersOfGroup, withSingleInstances } from "./stack/join.ts";
-import { surveyStack } from "./stack/survey.ts";
+import { mountsDisk } from "./stack/request.ts";
+import { describeHiddenWrites, surveyStack } from "./stack/survey.ts";
 import { awaitServiceRespondingOnVip } from "./verify.ts";
 
 export async function planBackend(
@@ -67,17 +69,28 @@ export async function planBackend(
   if (existing !== undefined) return { phases: [], finish: finishWith(existing) };
 
   const { nodes, units } = cluster.snapshot;
-  const active =
-    hosts.find(({ name }) => name === units.find((one) => one.name === group.name)?.holder) ??
-      abortProcedure(
-        `${group.name} is not running, so hb cannot test the new members in it; see hb status`,
-      );
+  const { holder, resources: views = [] } = units.find(({ name }) => name === group.name) ?? {};
+  const started = views.flatMap(({ id, agent, on }) =>
+    on.filter(({ state }) => state !== "stopped").map(({ node }) => ({ id, agent, node }))
+  );
+  // A disk needs no running service for its test, and its data may have needed their stop.
+  const place = holder ?? (request.service === null ? started[0]?.node ?? hosts[0]?.name : null);
+  const active = hosts.find(({ name }) => name === place) ??
+    abortProcedure(
+      `${group.name} is not running, so hb cannot test the new members in it; see hb status`,
+    );
   const members = membersOfGroup(group, cluster.config);
   const groupDisks = mountPointsOf(members).map((directory) => ({ directory }));
   const obstacles = new Obstacles();
   const surveyed = await surveyStack({ ...request, groupDisks }, hosts, obstacles);
   const { disks: newDisks = [], trials: diskTrials = [] } = surveyed.stack ?? {};
-  for (const { mounter = active, directory } of newDisks) {
+  const writer = started.find(({ agent }) => isServiceAgent(agent));
+  for (const { mounter = active, directory, hiding } of newDisks) {
+    if (writer !== undefined && hiding?.includes(active)) {
+      obstacles.add(
+        describeHiddenWrites(active, directory, `hb stop ${writer.id}`) + ". Add only the disk",
+      );
+    }
     if (mounter === active) continue;
     obstacles.add(
       `${mounter.name}: unmount ${directory}, because ${group.name} runs on ${active.name}`,
@@ -166,7 +179,9 @@ export async function planBackend(
         () => isWithdrawn(begun),
         "make sure that hb config does not list it",
       ),
-    finish: finishWith(added.find(({ id }) => id === resourceNameOf(options)) ?? added[0]!),
+    finish: holder
+      ? finishWith(added.find(({ id }) => id === resourceNameOf(options)) ?? added[0]!)
+      : () => io.print(`${group.name} has the disk. Start its stopped members with hb start`),
   };
 }
 
@@ -180,7 +195,7 @@ export function findBackend(
     ...[...service === null ? [] : [service], ...stack?.supports ?? []]
       .map((unit) => members.find(({ agent }) => agent.class === "systemd" && agent.type === unit)),
     ...(stack?.disks ?? [])
-      .map(({ directory }) => members.find((one) => mountPointsOf([one]).includes(directory))),
+      .map((disk) => members.find((one) => mountsDisk(one, disk))),
   ];
   return found.includes(undefined) ? undefined : found[0];
 }

@@ -12,7 +12,6 @@ import {
   healthCheckEndpoint,
   isTimer,
   knownServiceOf,
-  mountPointsOf,
   placementChecksOf,
   type ResourceConfig,
   resourcesWithoutFailover,
@@ -47,6 +46,7 @@ import {
 import { NO_READINESS_KEYS } from "./readiness_keys.ts";
 import { DEFAULT_NAMES, type RequestedCheck, type SetupCommandOptions } from "./request.ts";
 import { resourceOfVirtualIp } from "./services.ts";
+import { mountsDisk } from "./stack/request.ts";
 
 export interface ChosenConfig {
   readonly text: string;
@@ -106,9 +106,7 @@ export function requestedResources(
     ...(stack?.supports ?? []).map((unit) =>
       config.resources.find(({ agent }) => agent.class === "systemd" && agent.type === unit)
     ),
-    ...(stack?.disks ?? []).map(({ directory }) =>
-      config.resources.find((one) => mountPointsOf([one]).includes(directory))
-    ),
+    ...(stack?.disks ?? []).map((disk) => config.resources.find((one) => mountsDisk(one, disk))),
   ];
   return found.every((one) => one !== undefined) ? found : null;
 }

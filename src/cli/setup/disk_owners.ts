@@ -2,7 +2,7 @@
  * A shared disk has one *owner*, the resource that mounts it. systemd also mounts the disk for each
  * unit that requires it, so such a unit must run on the owner's node.
  */
-import { shellCommand } from "../../base/mod.ts";
+import { isWithin, shellCommand } from "../../base/mod.ts";
 import { ipAddressesAddedByResource } from "../../config/mod.ts";
 import {
   type ClusterConfig,
@@ -71,15 +71,29 @@ export async function requireNoForeignDisk(
   const { service, name, stack, stateless, replicated } = request;
   const managed = mountPointsOf(config.resources);
   if (managed.length === 0 || stateless || replicated) return;
+  const { members = [] } = config.groups.find((group) => group.name === name) ?? {};
   for (const { device, directory } of stack?.disks ?? []) {
-    const owner = config.resources.find((one) =>
-      mountPointsOf([one]).some((point) => point === directory || one.params["device"] === device)
-    );
-    if (owner === undefined) continue;
-    abortProcedure(
-      `The resource ${owner.id} already manages that disk. ` +
-        (service === null ? "Omit it" : joinAdvice(request, false, owner, config, given)),
-    );
+    for (const owner of config.resources) {
+      const [point] = mountPointsOf([owner]);
+      if (point === undefined) continue;
+      const isOwn = members.includes(owner.id);
+      if (point === directory || owner.params["device"] === device) {
+        abortProcedure(
+          `The resource ${owner.id} already mounts ${
+            owner.params["device"] ?? "a disk"
+          } on ${point}. ` +
+            (service === null || isOwn
+              ? "Omit --disk, or change that resource with hb config edit"
+              : joinAdvice(request, false, owner, config, given)),
+        );
+      }
+      // The outer mount would cover the inner one, or take it along.
+      if (isWithin(point, directory) || (isWithin(directory, point) && !isOwn)) {
+        abortProcedure(
+          `${directory} overlaps ${point}, which ${owner.id} mounts; choose another directory`,
+        );
+      }
+    }
   }
   for (const unit of [...stack?.supports ?? [], ...service === null ? [] : [service]]) {
     const { reached = [] } = await surveyStorage(unit, hosts, managed);

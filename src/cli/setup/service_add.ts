@@ -116,7 +116,9 @@ export const serviceAddCommand: Command = {
       return printUsageError("service add", "specify --service, or --name for only an address", io);
     }
     const stem = named ??
-      (resourceNameOf({ ...parsed.value, name: "", replicated: false }) || "disk");
+      (parsed.value.service === null
+        ? "disk"
+        : resourceNameOf({ ...parsed.value, name: "", replicated: false }));
     const request = { ...parsed.value, name: named ?? `${stem}-group`, vipName: `${stem}-vip` };
     const plan = (connect: Connect) => planAddition(request, connect, given, io);
     return runProcedure("service add", given.operands, plan, given, io);

@@ -6,6 +6,7 @@ import { SharedDisk } from "../../support/lab/shared_disk.ts";
 import { EVENTUAL_TIMEOUT_MS, SERVICE_ADDRESS } from "../e2e/scenario.ts";
 import { expectExit } from "./expect_exit.ts";
 import { bareHostScenario } from "./host_scenario.ts";
+import { labAddress } from "./ssh_access.ts";
 import { StackHosts } from "./stack_hosts.ts";
 
 /** The job records its run, and waits in the directory that /var/tmp/place names. */
@@ -99,7 +100,7 @@ bareHostScenario("one command builds a stack that loses no write", async (lab, c
   });
 
   await using second = await SharedDisk.create();
-  await step("a second disk joins, and is not ignored beside a known service", async () => {
+  await step("a second disk joins, but hides no files of running services", async () => {
     for (const host of [n1, n2]) await second.attachDevice(host, "/dev/san2");
     const add = [
       "service",
@@ -112,8 +113,26 @@ bareHostScenario("one command builds a stack that loses no write", async (lab, c
     ];
     const before = await databasePid(n1);
     await expectExit(n1.hb(...add, "--service", "mariadb"), 1, /already manages mariadb; omit it/);
+    const other = (vip: string, target: string) =>
+      n1.hb("service", "add", "--vip", vip, "--disk", target, "--yes");
+    await expectExit(
+      other(SERVICE_ADDRESS, "/dev/san2:/srv/data"),
+      1,
+      /already mounts \/dev\/san on/,
+    );
+    await expectExit(
+      other(labAddress(201), "/dev/san2:/srv/data/inner"),
+      1,
+      /overlaps \/srv\/data/,
+    );
+    await n1.shell("mkdir /srv/more; echo live >/srv/more/file");
+    await expectExit(n1.hb(...add), 1, /would hide the files in \/srv\/more.*hb stop mariadb/);
+    assertEquals(await databasePid(n1), before);
+    await n1.shell("hb stop mariadb");
     await expectExit(n1.hb(...add), 0);
-    assertEquals([await databasePid(n1), second.openOn()], [before, ["n1"]]);
+    await n1.shell("hb start mariadb");
+    await stack.awaitReady(n1);
+    assertEquals(second.openOn(), ["n1"]);
   });
 
   await event(
@@ -124,6 +143,10 @@ bareHostScenario("one command builds a stack that loses no write", async (lab, c
         n1.shell(`echo ${place} >/var/tmp/place; systemctl restart --no-block backup; sleep 1`);
       await startJob("/srv/data");
       await expectExit(n1.hb("move", "web"), 1, /backup\.service/);
+      await startJob("/");
+      await n1.shell(`hb restart ${stack.php} && [ $(systemctl is-active backup) = activating ]`);
+      await n1.shell("hb restart disk-srv-data && [ $(systemctl is-active backup) != activating ]");
+      await stack.awaitReady(n1);
       await startJob("/");
       await expectExit(n1.hb("move", "web"), 1, /backup\.service/);
       await expectExit(n1.hb("move", "web", "--force"), 0);

@@ -15,6 +15,8 @@ import SCRIPT from "./disk.sh" with { type: "text" };
 export interface SurveyedDisk extends DiskRequest {
   /** The host that has mounted it on its directory. */
   readonly mounter: RootShellHost | undefined;
+  /** The hosts with local files in its directory. */
+  readonly hiding: readonly RootShellHost[];
   /** True if the directory has an entry. `path` is relative to the disk's root. */
   readonly isFilled: (path: string) => Promise<boolean>;
   readonly notes: readonly string[];
@@ -89,8 +91,8 @@ export async function surveyDisk(
       `The data is not on the disk: ${disk.device} is empty, and would hide the files in ` +
         `${disk.directory} on ${
           namesOf(hiding)
-        }. hb moves no data. Stop the services on the node ` +
-        `with the valid files, and run there:\n    ${
+        }. hb moves no data. Stop the services (in a cluster, with hb ` +
+        `stop), and run on the node with the valid files:\n    ${
           [
             ["mount", disk.device, "/mnt"],
             ["cp", "-aT", disk.directory, "/mnt"],
@@ -105,7 +107,7 @@ export async function surveyDisk(
       ? []
       : [`That hides the local files in ${disk.directory} on ${namesOf(hiding)}.`],
   ];
-  return { ...disk, mounter, isFilled, notes };
+  return { ...disk, mounter, hiding: hiding.map(({ host }) => host), isFilled, notes };
 }
 
 function problemsOn(facts: Facts, { device, directory }: DiskRequest): readonly string[] {

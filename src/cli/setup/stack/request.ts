@@ -3,13 +3,23 @@
  * reach, to which the options for the port and the check apply. The others are its *supports*.
  */
 import { isWithin, ok, refuse, type Result } from "../../../base/mod.ts";
-import { isCheapToRestart, isTimer, serviceKindOf } from "../../../model/mod.ts";
+import {
+  isCheapToRestart,
+  isTimer,
+  type ResourceConfig,
+  serviceKindOf,
+} from "../../../model/mod.ts";
 import type { ParsedArgs } from "../../command.ts";
 
 export interface DiskRequest {
   readonly device: string;
   readonly directory: string;
 }
+
+export const mountsDisk = (
+  { params }: ResourceConfig,
+  { device, directory }: DiskRequest,
+): boolean => params["device"] === device && params["directory"] === directory;
 
 export interface Stack {
   /** A disk follows the one that holds its directory. */

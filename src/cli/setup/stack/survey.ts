@@ -13,7 +13,7 @@ export async function surveyStack<Request extends SetupRequest>(
   hosts: readonly RootShellHost[],
   obstacles: Obstacles,
 ): Promise<Request> {
-  const { stack, vip } = request;
+  const { stack, service, vip } = request;
   if (stack === undefined) return request;
   const disks: StackDisk[] = [];
   const trials: ProcedureStep[] = [];
@@ -32,10 +32,30 @@ export async function surveyStack<Request extends SetupRequest>(
     }
     return isComplete ? [host] : [];
   })).flat();
+  const services = [...stack.supports, ...service === null ? [] : [service]]
+    .filter((unit) => tierOf(unit) !== "timer");
+  // Beside a mounted disk, the local files are only a standby's leftovers.
+  for (const { directory, hiding = [] } of disks.filter(({ mounter }) => mounter === undefined)) {
+    for (const host of hiding) {
+      const units = await runAllOrAbort(services, (name) => host.unit(name));
+      const running = units.flatMap(({ name, isActive }) => isActive ? name : []);
+      if (running.length > 0) {
+        obstacles.add(describeHiddenWrites(host, directory, `systemctl stop ${running.join(" ")}`));
+      }
+    }
+  }
   const boundIn = await findBinding(hosts[0]!, vip);
   const preferred = [...mounters, ...complete][0]?.name;
   return { ...request, preferred, stack: { ...stack, disks, complete, boundIn, trials } };
 }
+
+export const describeHiddenWrites = (
+  { name }: RootShellHost,
+  directory: string,
+  stop: string,
+): string =>
+  `${name}: the disk would hide the files in ${directory} while services may write them. Run ` +
+  `${stop}, bring the disk up to date, and repeat the command`;
 
 /** A stopped service has no socket to ask. A wrong match only starts the address earlier. */
 async function findBinding(host: RootShellHost, vip: string): Promise<string | undefined> {

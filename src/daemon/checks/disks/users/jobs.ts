@@ -16,9 +16,9 @@ export async function findRunningJobs(
   const names = shown.ok
     ? [...shown.value.values()].flatMap((one) => unitListOf(one, "Triggers"))
     : [];
-  const jobs = await show(names, ["Id", "MainPID"]);
+  const jobs = await show(names, ["Id", "MainPID", "ControlPID"]);
   return (jobs.ok ? [...jobs.value] : []).flatMap(([unit, properties]) => {
-    const pid = Number(properties.get("MainPID"));
+    const pid = Number(properties.get("MainPID")) || Number(properties.get("ControlPID"));
     const user = {
       name: "a job",
       cgroup: `/${unit}`,

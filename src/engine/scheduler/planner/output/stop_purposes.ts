@@ -4,6 +4,8 @@ import {
   BLOCK_DEVICE_AGENT,
   type ClusterConfig,
   isServiceAgent,
+  isStorageAgent,
+  isTimer,
   serviceOfAgent,
   type StopPurpose,
 } from "../../../../model/mod.ts";
@@ -40,6 +42,14 @@ export function purposesOf(
     ).flatMap(({ after }) => after),
   );
   for (const { after } of followed) after.forEach((one) => followed.add(one));
+  // A restart spares a timer's job, which must not run while its disk is unmounted.
+  const agents = new Map(resources.map(({ id, agent }) => [id, agent]));
+  const stopsOf = (matches: (agent: AgentRef) => boolean): readonly Step[] =>
+    stops.filter(({ copy }) => [agents.get(copy.service.member.id) ?? []].flat().some(matches));
+  const unmounted = new Set(stopsOf(isStorageAgent).map(({ copy }) => copy.service.unit));
+  for (const step of stopsOf(isTimer)) {
+    if (unmounted.has(step.copy.service.unit)) followed.add(step);
+  }
   return new Map(stops.map((step): [Step, StopPurpose] => {
     const { copy, reason } = step;
     const restarts = starts.has(copy) || (reason.kind === "operator" && reason.does === "restarts");
