@@ -17,6 +17,7 @@ import {
 } from "./check/constraints.ts";
 import { checkFenceConflicts, checkFencing } from "./check/fencing.ts";
 import { resolveNamedHosts, validateHealthCheckConfigs } from "./check/health_checks.ts";
+import { checkIntent } from "./check/intent.ts";
 import { checkHasNodes, checkHeartbeatLinks } from "./check/links.ts";
 import { checkResourceOperationTables } from "./check/operations.ts";
 import { checkOrderConstraintCycles } from "./check/order_loops.ts";
@@ -121,7 +122,10 @@ export function parseConfig(text: string, file: string): ConfigParseResult {
       ),
     )
     : null;
-  if (built !== null) validateHealthCheckConfigs(checking, built);
+  if (built !== null) {
+    validateHealthCheckConfigs(checking, built);
+    checkIntent(checking, built);
+  }
   const config = list.hasErrors ? null : built;
   // Warn about risky settings only if the file has no errors. A misspelled key could be the very
   // setting that would make the configuration safe.

@@ -147,7 +147,8 @@ async function planAddition(
     const isNew = findBackend(backend, cluster) === undefined;
     if (isNew) {
       requireNewService(backend, cluster.config);
-      requireRoom(Object.values(membersOf(backend)).flat(), cluster);
+      const { services, timers } = membersOf(backend);
+      requireRoom([...services, ...timers], cluster);
     }
     const hosts = (await inspectNodes(cluster, connect)).map(({ host }) => host);
     if (isNew) await requireNoForeignDisk(backend, cluster.config, hosts, given);
@@ -264,7 +265,7 @@ function requireOwnGroup(request: SetupRequest, cluster: ClusterStatusConfigAndK
   }
   requireNewService(request, cluster.config);
   requireRoom(
-    [name, vipName, resourceNameOf(request), ...Object.values(membersOf(request)).flat()],
+    [name, vipName, resourceNameOf(request), ...membersOf(request).services],
     cluster,
   );
 }

@@ -12,7 +12,9 @@ import {
 
 /** The generated query. It still counts after an edit of the names, or of the command around it. */
 const QUERY =
-  /((?:\/[\w./-]*\/)?\b(?:mariadb|mysql) [^|;]*?) -NBe "show variables like 'read_only'"/;
+  /HOME=~root [^|;]*?((?:\/[\w./-]*\/)?\b(?:mariadb|mysql) [^|;]*?) -NBe "show variables like 'read_only'"/;
+
+export const isGeneratedQuery = (command = ""): boolean => QUERY.test(command);
 
 export function conventionalReplicationOf(
   group: GroupConfig,

@@ -16,7 +16,8 @@ import { decodeClusterTomlTables, type ParsedConfigTables } from "../schema/clus
 import { ConfigProblemList } from "../toml/problem.ts";
 import { parseTomlWithRecovery } from "../toml/syntax.ts";
 import { formatTomlFile, type TomlTable } from "../toml/toml_text.ts";
-import { conventionalReplicationOf } from "./conventions.ts";
+import { containsInvalidTomlValue } from "./accepted.ts";
+import { conventionalReplicationOf, isGeneratedQuery } from "./conventions.ts";
 import { mergeWithTemplate } from "./templates.ts";
 
 const KINDS = ["resource", "clone", "location", "colocation", "order"] as const;
@@ -43,6 +44,8 @@ function append(draft: ParsedConfigTables, tables: Tables): ParsedConfigTables {
   const text = formatTomlFile(Object.fromEntries(kinds.map((kind) => [kind, [tables[kind]!]])));
   const root = parseTomlWithRecovery(text, problems)!;
   const derived = decodeClusterTomlTables(root, { what: "", problems })!;
+  // `checkIntent` then reports the missing table at the key.
+  if (kinds.some((kind) => containsInvalidTomlValue(derived[kind]))) return draft;
   const joined = kinds.map((kind) => [kind, [...draft[kind]!, ...derived[kind]!]]);
   return { ...draft, ...Object.fromEntries(joined) };
 }
@@ -52,19 +55,23 @@ function replicaTables(group: string, database: string, draft: ParsedConfigTable
   const taken = [draft.resource, draft.group, draft.clone, draft.location, draft.tag]
     .flatMap((tables) => (tables ?? []).map((one) => one?.name));
   const unused = (name: string): string => taken.includes(name) ? unused(`${name}2`) : name;
-  const own = draft.resource?.find((one) => one?.params?.["database"] === database);
+  const reads = (attribute: string): boolean =>
+    (draft.location ?? []).some((one) =>
+      one?.resource?.name === group && one.score === -INFINITY && one.rule &&
+      attributeNamesInRule(one.rule).includes(attribute)
+    );
+  const own = draft.resource?.find((one) => one?.params?.["database"] === database) ??
+    draft.resource?.find((one) =>
+      one?.name !== undefined && isGeneratedQuery(one.params?.["command"]) && reads(one.name)
+    );
   const check = own?.name ?? unused(`${database}-check`);
   const attribute = own?.params?.["name"] || check;
-  const isRead = draft.location?.some((one) =>
-    one?.resource?.name === group && one.score === -INFINITY && one.rule &&
-    attributeNamesInRule(one.rule).includes(attribute)
-  );
   return {
     ...own === undefined &&
       { resource: { name: check, agent: "ocf:hb:check", params: { database }, monitor: "2s" } },
     ...!draft.clone?.some((one) => one?.of === check) &&
       { clone: { name: unused(`${check}-clone`), of: check } },
-    ...!isRead && {
+    ...!reads(attribute) && {
       location: {
         name: unused(`${group}-needs-${check}`),
         resource: group,
@@ -87,7 +94,7 @@ function useTables(group: string, service: string, draft: ParsedConfigTables): T
   const primary = draft.clone?.find((one) => one?.of === service)?.name ?? service;
   return {
     colocation: { name, resource: group, with: primary, influence: false },
-    order: { name: `${group}-after-${service}`, first: primary, then: group, kind: "optional" },
+    order: { name: `${name}-order`, first: primary, then: group, kind: "optional" },
   };
 }
 

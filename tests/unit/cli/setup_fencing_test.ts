@@ -142,7 +142,10 @@ Deno.test("--fencing scsi registers the node with the mounted disk first", async
 Deno.test("--fencing scsi refuses a disk without reservations, or with a foreign key", async () => {
   const cases = [
     [new Error("Illegal request"), /node2: No SCSI reservations: \/dev\/sdb .*Illegal request/],
-    ["  PR generation=0x4, 1 registered reservation key follows:\n    0xab0001\n", /key 0xab0001/],
+    [
+      "  PR generation=0x4, 1 registered reservation key follows:\n    0xab0001\n",
+      /all its keys \(0xab0001\)/,
+    ],
   ] as const;
   for (const [reply, expected] of cases) {
     const { output, written } = await deploy("--fencing scsi", { "sg_persist -n": reply });

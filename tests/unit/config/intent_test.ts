@@ -61,7 +61,17 @@ Deno.test("replicated derives a check, its clone and its rule, whatever the name
   assertEquals(protectionOf(tables + own), [["db-vip"], ["mine"]]);
   const preference = '[[location]]\nresource = "db"\nrule = "mariadb-check gt 0"\nscore = 5\n';
   assertEquals(load(tables + preference).locations.length, 2);
-  assertEquals(protectionOf(site("db", 9, 'replicated = "other"')), [["db-vip"], []]);
+  const other = site("db", 9, 'replicated = "other"');
+  const ping =
+    '[[resource]]\nname = "up"\nagent = "ocf:hb:check"\nparams = { command = "true" }\n' +
+    '[[clone]]\nname = "ups"\nof = "up"\n[[location]]\nresource = "db"\nrule = "up lt 1"\nscore = "-INFINITY"\n';
+  assertEquals(protectionOf(other + ping), [["db-vip"], []]);
+  for (const bad of [other, tables + own.replace('"fit"', '"a b"')]) {
+    assertMatch(
+      parseConfig(fileOf(bad), "c.toml").problems[0]?.message ?? "",
+      /would follow no server/,
+    );
+  }
   assertEquals(protectionOf(site("db", 9, "")), [[], []]);
 });
 
@@ -70,6 +80,7 @@ Deno.test("a released file keeps its protection, also after an edit of its names
     const tables of [
       RELEASED,
       RELEASED.replace("mariadb-check-clone", "checks"),
+      RELEASED.replace("members =", 'replicated = "mariadb"\n$&'),
       RELEASED.replace(', fall = "3"', ""),
       RELEASED.replace("HOME=~root mariadb", "HOME=~root timeout 4 mariadb"),
     ]
@@ -80,6 +91,8 @@ Deno.test("a released file keeps its protection, also after an edit of its names
   }
   const [moved] = mariadbGroupsOf(load(RELEASED.replace("~root mariadb", "~root /opt/db/mariadb")));
   assertMatch(moved?.client ?? "", /^HOME=~root \/opt\/db\/mariadb --protocol/);
+  const byHand = RELEASED.replace("HOME=~root ", "").replaceAll("mariadb-check", "writable");
+  assertEquals(protectionOf(byHand), [[], []]);
   // Release 0.10.0 computes this digest, and its nodes must agree during an upgrade.
   assertEquals(DIGESTS.ofConfig(load(RELEASED)), "d3597eeeb45dc7ce");
 });
