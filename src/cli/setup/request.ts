@@ -139,7 +139,7 @@ export const SERVICE_OPTIONS: readonly CommandOption[] = [
   },
   {
     name: "disk",
-    value: "DEVICE:DIRECTORY",
+    value: "DEVICE:DIR",
     many: true,
     help: "A shared disk with the services' data; repeatable",
   },
@@ -152,7 +152,7 @@ export const SERVICE_OPTIONS: readonly CommandOption[] = [
     name: "port",
     value: "PORT",
     many: true,
-    help: "A port to open and check, as in 53/udp (default: by the running service)",
+    help: "A port to open and check, as in 53/udp (default: detected)",
   },
   {
     name: "check",
