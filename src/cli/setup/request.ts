@@ -163,7 +163,7 @@ export const SERVICE_OPTIONS: readonly CommandOption[] = [
     name: "url",
     value: "URL",
     many: true,
-    help: "The HTTP or HTTPS page to request from the virtual IP, or dns:NAME",
+    help: "The page to request from the virtual IP, or dns:NAME",
   },
   { name: "insecure", help: "Check HTTPS, and accept any certificate (default port: 443)" },
 ];

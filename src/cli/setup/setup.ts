@@ -104,7 +104,7 @@ export const setupCommand: Command = {
     {
       name: "name",
       value: "NAME",
-      help: "The cluster and group name (default: web for http, otherwise main)",
+      help: "The cluster and group name (default: web for http, else main)",
     },
     { name: "config", value: "FILE", help: "Deploy this configuration instead of generating one" },
     { name: "no-start", help: "With --config: prepare the hosts, but stop and start nothing" },

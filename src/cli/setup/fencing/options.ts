@@ -21,7 +21,7 @@ export const FENCING_OPTIONS: readonly CommandOption[] = [
     name: "fencing",
     value: "METHOD",
     many: true,
-    help: "A fence device, as in libvirt://root@HYPERVISOR; or manual or off",
+    help: "A device, as in libvirt://root@HYPERVISOR; or manual or off",
   },
   {
     name: "fence-password-file",
