@@ -131,7 +131,7 @@ export const SUITES: readonly Suite[] = [
   {
     name: "journeys",
     tier: "ci",
-    files: below("system/hosts", "stack deploy fence_setup nmcli power"),
+    files: below("system/hosts", "deploy fence_setup nmcli power"),
     ...HOSTS,
     testsBytes: true,
   },
@@ -150,6 +150,8 @@ export const SUITES: readonly Suite[] = [
     ...NAMESPACES,
     needs: [],
   },
+  // Beside other jobs, the search for a disk's users misses the 3 s for which a command waits.
+  { name: "stack", tier: "ci", files: ["system/hosts/stack"], ...HOSTS, cores: "all" },
 
   {
     name: "long-simulations",
