@@ -20,6 +20,7 @@ import { resourceNameOf } from "./first_config.ts";
 import { retype } from "./protection.ts";
 import type { SetupCommandOptions } from "./request.ts";
 import { type SharedDisk, surveyStorage } from "./shared_storage.ts";
+import { unitsOfStack } from "./stack/request.ts";
 
 /**
  * Returns the disks that have no owner yet. Aborts if an owner can run on another node.
@@ -95,7 +96,7 @@ export async function requireNoForeignDisk(
       }
     }
   }
-  for (const unit of [...stack?.supports ?? [], ...service === null ? [] : [service]]) {
+  for (const unit of unitsOfStack(service, stack)) {
     const { reached = [] } = await surveyStorage(unit, hosts, managed);
     const disks = reached.map((mountPoint) => ({ mountPoint }));
     unownedDisks(

@@ -64,6 +64,7 @@ import {
 } from "./services.ts";
 import { surveyStack } from "./stack/survey.ts";
 import { hasNodeJoinedCluster } from "./verify.ts";
+import { unitsOfStack } from "./stack/request.ts";
 
 export const serviceAddCommand: Command = {
   name: "service add",
@@ -271,7 +272,7 @@ function requireOwnGroup(request: SetupRequest, cluster: ClusterStatusConfigAndK
 }
 
 function requireNewService({ service, stack }: SetupRequest, config: ClusterConfig): void {
-  for (const unit of stack ? [...stack.supports, service] : []) {
+  for (const unit of stack ? unitsOfStack(service, stack) : []) {
     const { id } = resourceOfService(config, unit) ?? {};
     if (id !== undefined) abortProcedure(`The resource ${id} already manages ${unit}; omit it`);
   }

@@ -66,10 +66,9 @@ export function unitsToUse(config: ClusterConfig, service: ResourceConfig): read
 
 /** Ties the site to each unit. Only a group has the key `uses`, and only for a stateless resource. */
 export function tieSite(text: string, site: string, units: readonly Unit[]): string {
-  const written = listConfigObjects(text).map(({ name }) => name);
-  const isGroup = listConfigObjects(text).some(({ kind, name }) =>
-    kind === "group" && name === site
-  );
+  const objects = listConfigObjects(text);
+  const written = objects.map(({ name }) => name);
+  const isGroup = objects.some(({ kind, name }) => kind === "group" && name === site);
   const edits = units.flatMap(({ name, clone, isGroup: hasMembers }) => {
     if (isGroup && clone && !hasMembers) return [insertTomlItem(["group", site, "uses"], clone.of)];
     // The file does not name a clone that `stateless = true` generates.

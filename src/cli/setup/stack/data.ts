@@ -7,7 +7,7 @@ import type { ServiceStorage } from "../shared_storage.ts";
 import type { SurveyedDisk } from "./disks.ts";
 
 /** A disk that the group already has lacks `device`, because only hb may mount it. */
-type StackDisk = Pick<SurveyedDisk, "directory"> & Partial<SurveyedDisk>;
+type DataDisk = Pick<SurveyedDisk, "directory"> & Partial<SurveyedDisk>;
 
 /**
  * Returns each obstacle with its remedy.
@@ -16,7 +16,7 @@ type StackDisk = Pick<SurveyedDisk, "directory"> & Partial<SurveyedDisk>;
 export async function findMisplacedData(
   service: string,
   { paths, ownDirectories = [], mismatch }: ServiceStorage,
-  disks: readonly [StackDisk, ...StackDisk[]],
+  disks: readonly [DataDisk, ...DataDisk[]],
   isStated: boolean,
   hosts: readonly RootShellHost[],
 ): Promise<readonly string[]> {
@@ -58,7 +58,7 @@ timeout 10 find /var/www /usr/share/nginx /srv -xdev "$@" -type d \\( -user $use
 done | sort -u | head -n 5`;
 
 export async function findLocalUploads(
-  disks: readonly [StackDisk, ...StackDisk[]],
+  disks: readonly [DataDisk, ...DataDisk[]],
   hosts: readonly RootShellHost[],
 ): Promise<readonly string[]> {
   const pruned = disks.flatMap(({ directory }) => ["-path", directory, "-prune", "-o"]);
@@ -82,7 +82,7 @@ export async function findLocalUploads(
  */
 async function findLiveCopy(
   service: string,
-  { directory }: StackDisk,
+  { directory }: DataDisk,
   host: RootShellHost,
 ): Promise<readonly string[]> {
   const path = await host.run(
@@ -107,7 +107,7 @@ const MARIADB_DIRECTORIES = [
 async function describeMove(
   service: string,
   path: string,
-  { device, directory }: StackDisk,
+  { device, directory }: DataDisk,
   host: RootShellHost,
 ): Promise<string> {
   const target = `${directory}/${path.split("/").at(-1)}`;

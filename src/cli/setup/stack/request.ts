@@ -28,6 +28,12 @@ export interface Stack {
   readonly supports: readonly string[];
 }
 
+/** Every unit that a request names. The front is the last. */
+export const unitsOfStack = (
+  service: string | null,
+  stack: Stack | undefined,
+): readonly string[] => [...stack?.supports ?? [], ...service === null ? [] : [service]];
+
 /** The start order. The address follows the servers, and a timer never delays it. */
 const TIERS = ["data", "application", "server", "timer"] as const;
 

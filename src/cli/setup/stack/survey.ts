@@ -6,7 +6,7 @@ import type { Obstacles } from "../obstacles.ts";
 import type { SetupRequest } from "../request.ts";
 import { getLoadedSystemdUnitOrFail } from "../services.ts";
 import { planDiskTrial, type StackDisk, surveyDisk } from "./disks.ts";
-import { tierOf } from "./request.ts";
+import { tierOf, unitsOfStack } from "./request.ts";
 
 export async function surveyStack<Request extends SetupRequest>(
   request: Request,
@@ -32,7 +32,7 @@ export async function surveyStack<Request extends SetupRequest>(
     }
     return isComplete ? [host] : [];
   })).flat();
-  const services = [...stack.supports, ...service === null ? [] : [service]]
+  const services = unitsOfStack(service, stack)
     .filter((unit) => tierOf(unit) !== "timer");
   // Beside a mounted disk, the local files are only a standby's leftovers.
   for (const { directory, hiding = [] } of disks.filter(({ mounter }) => mounter === undefined)) {
