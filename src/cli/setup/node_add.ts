@@ -26,7 +26,7 @@ import { abortProcedure, parseConfigOrAbort, unwrapOrAbort } from "../ssh/failur
 import { planAdoptionOnNewNode } from "./adoption.ts";
 import { undoHandovers } from "./handover.ts";
 import { RootShellHost, sh } from "../ssh/host.ts";
-import { PASSWORD_FILE } from "./fencing/method.ts";
+import { planFencePassword, requirePoweredOn } from "./fencing/new_node.ts";
 import {
   abortForExistingCluster,
   DELETE_HB_STATE_SCRIPT,
@@ -121,6 +121,7 @@ async function planAddition(
     : unwrapOrAbort(addNodeToConfig(host.name, witness, ends)(cluster.text));
   const text = fenceDevice === null ? added : unwrapOrAbort(addPlaceholder(fenceDevice)(added));
   const config = parseConfigOrAbort(text);
+  await requirePoweredOn(host, config, cluster.snapshot.node, io);
   const reset = await planReset(inventory, cluster, text);
   const { prepare, release, start } = await planHostProvisioning(
     inventory,
@@ -174,26 +175,6 @@ async function planAddition(
       if (!witness) adviseDeployments(host.name, config, snapshot, io);
     },
   };
-}
-
-/** Without the file that `hb setup --fencing` wrote, the new node could fence no peer. */
-async function planFencePassword(
-  host: RootShellHost,
-  { fencing }: ClusterConfig,
-  io: CliIo,
-): Promise<readonly ProcedureStep[]> {
-  if (!fencing.devices.some(({ params }) => params["password_script"]?.includes(PASSWORD_FILE))) {
-    return [];
-  }
-  const [own, theirs] = [await io.readFile(PASSWORD_FILE), await host.read(PASSWORD_FILE)];
-  if (!own.ok && theirs === null) {
-    abortProcedure(`Cannot read ${PASSWORD_FILE}: ${own.problem}. Run the command on another node`);
-  }
-  return !own.ok || own.value === theirs ? [] : [{
-    where: host.name,
-    what: `write ${PASSWORD_FILE}`,
-    run: () => host.write(PASSWORD_FILE, own.value, "600"),
-  }];
 }
 
 /**

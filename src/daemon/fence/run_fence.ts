@@ -30,6 +30,7 @@ import {
   fenceProgramPaths,
   interpretFenceAgentOutcome,
 } from "./call.ts";
+import { migrationQueryOf } from "./libvirt.ts";
 import { buildStonithPluginCall } from "./plugin_call.ts";
 import { powerOff, switchesPower } from "./power_cycle.ts";
 
@@ -80,21 +81,14 @@ export class FenceOperationRunner {
   }
 
   async #monitor(operation: FenceAgentOperation): Promise<FenceAgentResult> {
-    const { agent, targets } = operation.device;
-    const { node } = this.host;
-    // libvirt reports a machine that has migrated to another hypervisor as off.
-    const asksForSelf = agent.kind === "fence" && agent.name === "fence_virsh" && node in targets;
     const { outcome, isCancelled } = await this.#runCancellable(
-      asksForSelf ? { ...operation, action: "status", target: node } : operation,
+      operation.isHypervisor
+        ? { ...operation, action: "status", target: this.host.node }
+        : operation,
       this.#monitors,
     );
-    if (isCancelled) {
-      return failedFenceOutcome("monitor cancelled because the device is needed to fence a node");
-    }
-    return asksForSelf && outcome.kind === "isOff"
-      ? failedFenceOutcome(
-        `it reports the running node ${node} as off. Undefine that machine, and correct the device`,
-      )
+    return isCancelled
+      ? failedFenceOutcome("monitor cancelled because the device is needed to fence a node")
       : outcome;
   }
 
@@ -114,15 +108,26 @@ export class FenceOperationRunner {
       return failedFenceOutcome("its agent cannot reboot, so what it has cut stays off");
     }
     const key = `${device.name} ${operation.target}`;
+    const run = (step: FenceAgentOperation): Promise<FenceAgentResult> => {
+      const left = Math.max(0, Math.round(timeout - millisBetween(start, bootNow())));
+      return runFenceOperation({ ...step, timeout: left }, this.host, this.#agents);
+    };
     const call = (action: FenceAgentOperation["action"]): Promise<FenceAgentResult> => {
       if (action === "off") this.#switchedOff.set(key, bootNow());
-      const left = Math.max(0, Math.round(timeout - millisBetween(start, bootNow())));
-      return runFenceOperation({ ...operation, action, timeout: left }, this.host, this.#agents);
+      return run({ ...operation, action });
     };
     if (traits === null || !switchesPower(operation, this.host.node, traits)) {
       return await runFenceOperation(operation, this.host, this.#agents);
     }
     const result = await powerOff(call, action === "reboot");
+    const query = result.kind === "isOff" ? migrationQueryOf(operation) : null;
+    if (query !== null) {
+      const reason = await run(query);
+      if (reason.kind === "failed") return reason;
+      if (reason.kind === "done") {
+        return failedFenceOutcome(`${operation.target} has migrated to another hypervisor`);
+      }
+    }
     if (result.kind === "failed" && action === "reboot") return result;
     const offAt = this.#switchedOff.get(key);
     const isOwn = offAt !== undefined && millisBetween(offAt, bootNow()) < RETRY_WINDOW;

@@ -45,6 +45,8 @@ export interface FenceDeviceQueue {
   monitorDueAt: Instant;
   state: FenceDeviceReport["state"];
   why: string;
+  /** Lasts until a monitor passes. */
+  isSelfOff: boolean;
 }
 
 export const newFenceDeviceQueue = (
@@ -59,6 +61,7 @@ export const newFenceDeviceQueue = (
   monitorDueAt: firstMonitor(device, random, now),
   state: "unknown",
   why: "",
+  isSelfOff: false,
 });
 
 /**
@@ -91,6 +94,7 @@ export function reconfigureFenceDeviceQueue(
   queue.device = device;
   queue.state = "unknown";
   queue.why = "";
+  queue.isSelfOff = false;
   queue.monitorDueAt = firstMonitor(device, random, now);
 }
 
@@ -99,6 +103,7 @@ export function newFenceDeviceCall(
   { device }: FenceDeviceQueue,
   task: QueuedFenceOrder | null,
   id: number,
+  isHypervisor: boolean,
   now: Instant,
 ): Call {
   const { timeout } = device;
@@ -110,6 +115,7 @@ export function newFenceDeviceCall(
     target,
     timeout,
     ...task?.order.endsReboot && { endsReboot: true },
+    ...isHypervisor && { isHypervisor },
   };
   return {
     operation,
@@ -129,7 +135,7 @@ export function newFenceDeviceCall(
 export function updateFenceDeviceHealth(
   queue: FenceDeviceQueue,
   isMonitor: boolean,
-  { good, why }: FenceCallVerdict,
+  { good, why, isSelfOff }: FenceCallVerdict,
   now: Instant,
 ): Event | null {
   const before = queue.state;
@@ -139,6 +145,7 @@ export function updateFenceDeviceHealth(
   }
   const { name: device, monitor } = queue.device;
   if (isMonitor) {
+    queue.isSelfOff = isSelfOff ?? (queue.isSelfOff && !good);
     queue.monitorDueAt = monitor === 0
       ? NEVER
       : instantAfter(now, good ? monitor : Math.min(monitor, MONITOR_FAILED));

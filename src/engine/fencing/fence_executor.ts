@@ -30,7 +30,7 @@ import {
   reconfigureFenceDeviceQueue,
   updateFenceDeviceHealth,
 } from "./device_queue.ts";
-import { isFenceDeviceCalledViaAgent } from "./fence_level.ts";
+import { isFenceDeviceCalledViaAgent, isOnlyHypervisor } from "./fence_level.ts";
 import {
   type FenceAgentResult,
   type FenceCallVerdict,
@@ -109,8 +109,9 @@ export class FenceExecutor {
     return {
       attempts: this.#attempts.all,
       devices: [...this.#queues.values()].filter(({ isRemoved }) => !isRemoved)
-        .map(({ device, state, why }) =>
-          this.unfencer.healthOf(device.name) ?? { device: device.name, state, why }
+        .map(({ device, state, why, isSelfOff }) =>
+          this.unfencer.healthOf(device.name) ??
+            { device: device.name, state, why, ...isSelfOff && { isSelfOff } }
         ),
       ...this.unfencer.isConfigured ? { unfencing: this.unfencer.report } : {},
     };
@@ -257,7 +258,12 @@ export class FenceExecutor {
       return;
     }
     queue.waiting = waiting;
-    queue.call = newFenceDeviceCall(queue, task, ++this.#operations, now);
+    const isHypervisor = isOnlyHypervisor(
+      this.fencing,
+      queue.device,
+      task?.order.target ?? this.self,
+    );
+    queue.call = newFenceDeviceCall(queue, task, ++this.#operations, isHypervisor, now);
     if (task !== null) this.#begin(task, now);
     this.#effects.push({ kind: "runFence", operation: queue.call.operation });
   }

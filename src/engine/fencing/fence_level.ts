@@ -106,3 +106,21 @@ export function doesAttemptProveNodeFenced(
   );
   return level.length === 1 && (action !== "off" || !device.verify);
 }
+
+const HYPERVISOR_AGENTS: readonly string[] = ["fence_virsh", "fence_vmware_rest", "fence_pve"];
+
+/**
+ * True if the device is the only hypervisor of the node's level. A level with several
+ * switches the machine off wherever it runs, so all but one of them rightly report it as off.
+ */
+export function isOnlyHypervisor(
+  { devices }: FencingConfig,
+  device: FenceDeviceConfig,
+  node: NodeName,
+): boolean {
+  const hypervisors = devices.filter(({ agent, level, targets }) =>
+    agent.kind === "fence" && HYPERVISOR_AGENTS.includes(agent.name) && level === device.level &&
+    Object.hasOwn(targets, node)
+  );
+  return hypervisors.length === 1 && hypervisors[0]?.name === device.name;
+}

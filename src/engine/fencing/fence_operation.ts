@@ -17,6 +17,8 @@ export interface FenceAgentOperation {
   readonly timeout: Millis;
   /** The action is the power-on that completes a reboot. */
   readonly endsReboot?: true;
+  /** The node may have left the device's machine, so a monitor reads this node's own state. */
+  readonly isHypervisor?: true;
 }
 
 export type FenceExecutorEffect =
@@ -36,6 +38,8 @@ export interface FenceCallVerdict {
   /** The reason for a failure. */
   readonly why: string;
   readonly wasOff?: true;
+  /** A monitor has found this running node off. */
+  readonly isSelfOff?: true;
 }
 
 /**
@@ -51,6 +55,7 @@ export function verdictOfFenceAgentResult(
       return action === "status" ? bad("the node is still powered on") : GOOD;
     case "isOff":
       if (action === "off" || action === "reboot") return WAS_OFF;
+      if (action === "monitor") return SELF_OFF;
       return action === "status"
         ? GOOD
         : bad(`the agent returned a power status instead of a result for ${action}`);
@@ -64,5 +69,11 @@ const WAS_OFF: FenceCallVerdict = {
   good: true,
   why: "it was already off, so hb leaves it off",
   wasOff: true,
+};
+const SELF_OFF: FenceCallVerdict = {
+  good: false,
+  why:
+    "it reports this running node as off, so it would switch another machine. Correct the device",
+  isSelfOff: true,
 };
 const bad = (why: string): FenceCallVerdict => ({ good: false, why });

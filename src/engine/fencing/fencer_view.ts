@@ -2,6 +2,7 @@
 import type {
   FenceAction,
   FenceDeviceName,
+  FenceDeviceReport,
   FencingConfig,
   Millis,
   NodeName,
@@ -50,6 +51,8 @@ export interface FencerInput {
   readonly watchdogOf: (target: NodeName) => Millis | null;
   /** The state of the node's sbd daemon, according to its last report. */
   readonly sbdOf: (target: NodeName) => readonly SbdDaemonReport[];
+  /** The health of the fence devices, according to the node's last report. */
+  readonly devicesOf: (target: NodeName) => readonly FenceDeviceReport[];
 }
 
 /** The result of a fencing operation that succeeded on every device of one fencing level. */

@@ -230,7 +230,11 @@ export class NodeFencingProcedure {
    * false if the step must wait for a busy device or for the node's watchdog.
    */
   #beginStep(round: FenceRound, step: FenceLevelDeviceAction, context: StepContext): boolean {
-    const refusal = reasonToRefuseFencing(context.view.fencing, step.device.name, this.target);
+    const misreports = context.view.devicesOf(this.target)
+      .some(({ device, isSelfOff }) => isSelfOff && device === step.device.name);
+    const refusal = misreports
+      ? `it reported ${this.target} as off while that node was running`
+      : reasonToRefuseFencing(context.view.fencing, step.device.name, this.target);
     if (refusal !== null) {
       this.#setRound(advanceFenceRoundOnRefusal(round, refusal));
       return true;

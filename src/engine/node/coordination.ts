@@ -244,6 +244,8 @@ export class Coordination {
       generationOf: (name: NodeName) => leadership.generationOf(name),
       unreachableFor: (name: NodeName) => absentNodes.absentFor(name, now),
       sbdOf: (name: NodeName) => safeguards.sbdOf(name),
+      devicesOf: (name: NodeName) =>
+        (name === self ? safeguards.fencing : reports.lastOf(name)?.fencing)?.devices ?? [],
       watchdogOf: (name: NodeName) => safeguards.watchdogOf(name, config),
       isGenerationAlive: (requester: NodeGeneration) => leadership.isGenerationAlive(requester),
       isReachable: (name: NodeName) => name === self || membership.peer(name).kind === "alive",

@@ -90,15 +90,17 @@ bareHostScenario("hb setup finds, tests and uses fence devices", async (lab, con
   assertEquals(await n2.shell("stat -c %a /etc/hb/fence-password"), "600\n");
   await expectExit(n1.hb("status", "--nagios"), 0, /CLUSTER OK/);
 
-  console.log("a machine that the hypervisor lists as off, as after a migration, is reported");
-  await n3.shell(
-    "cp /usr/local/bin/virsh /opt; sed -i '/^domstate/s/echo running/echo shut off/' /usr/local/bin/virsh",
-  );
+  console.log("a machine that has migrated to another hypervisor does not count as fenced");
+  await n1.shell("hb set fence.libvirt.monitor off");
+  await n3.shell("touch /run/migrated-n2");
+  await expectExit(n1.hb("fence", "n2", "--timeout", "20"), 1, /n2 has migrated/);
+  await expectExit(n1.hb("node", "add", "n2", "--yes"), 1, /Wrong fence target/);
+  await expectExit(n1.hb("set", "fence.libvirt.nodes.n2", guestUuid(1)), 0);
   await n1.shell("hb set fence.libvirt.monitor 5s");
   const warns = async (): Promise<boolean> =>
-    /running node n. as off/.test((await n1.hb("status")).output);
+    /running node as off/.test((await n1.hb("status")).output);
   await until("the status warns", EVENTUAL_TIMEOUT_MS, warns);
-  await n3.shell("cp /opt/virsh /usr/local/bin");
+  await n3.shell("rm /run/migrated-n2");
   await until("the warning ends", EVENTUAL_TIMEOUT_MS, async () => !await warns());
 
   console.log("in a network partition, only the standby is reset");

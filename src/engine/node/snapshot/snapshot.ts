@@ -312,7 +312,7 @@ export interface FenceDeviceView {
    */
   readonly conflicts?: readonly WrongNodeFencingRisk[];
   /** The device's state on each node that may use it. */
-  readonly on: readonly (Omit<FenceDeviceReport, "device"> & { readonly node: NodeName })[];
+  readonly on: readonly (Pick<FenceDeviceReport, "state" | "why"> & { readonly node: NodeName })[];
 }
 
 export interface NodeAttributesView {

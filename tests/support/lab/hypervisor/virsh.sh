@@ -19,7 +19,12 @@ END
 case $1 in
 domname) echo "$name" ;;
 domiflist) printf ' Interface Type Source Model MAC\n---\n vnet%s bridge br0 virtio %s\n' "$id" "$mac" ;;
-domstate) if power status "$host"; then echo running; else echo 'shut off'; fi ;;
+domstate)
+  if [ -e "/run/migrated-$host" ]; then state='shut off' reason=migrated
+  elif power status "$host"; then state=running reason=booted
+  else state='shut off' reason=destroyed; fi
+  if [ "$3" = --reason ]; then echo "$state ($reason)"; else echo "$state"; fi
+  ;;
 destroy) power off "$host" ;;
 start) power on "$host" ;;
 *) echo "error: unknown command: '$1'" >&2; exit 1 ;;

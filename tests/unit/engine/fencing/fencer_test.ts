@@ -436,3 +436,24 @@ Deno.test("a device that finds its node off does not power it on, and a failed p
     ["n1: pdu1 off n2", "n1: pdu2 off n2", "n1: pdu2 on n2"],
   );
 });
+
+Deno.test("a device that has reported the running target as off is not used, but the next level is", () => {
+  const cluster = new FencingSimulation(
+    [device("libvirt", { monitor: 60_000 }), pdu1],
+    (operation, by) =>
+      operation.device.name === "libvirt" && by === n2 ? isOff() : works(operation, by),
+  );
+  const fencedBy = () => {
+    cluster.needs = [need(n2)];
+    cluster.run(5000).needs = [];
+    return cluster.run(120_000).results.splice(0).flatMap(({ devices }) => devices);
+  };
+  cluster.run(15_000);
+  assertEquals(fencedBy(), ["pdu1"]);
+  cluster.answers = (operation, by) => by === n2 ? fails("unreachable") : works(operation, by);
+  cluster.run(120_000);
+  assertEquals(fencedBy(), ["pdu1"]);
+  cluster.answers = works;
+  cluster.run(120_000);
+  assertEquals(fencedBy(), ["libvirt"]);
+});

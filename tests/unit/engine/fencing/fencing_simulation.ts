@@ -149,6 +149,7 @@ export class FencingSimulation {
         generationOf: (node) => this.generations.get(node) ?? 0,
         unreachableFor: () => this.silentSince === null ? null : this.now - this.silentSince,
         sbdOf: () => [],
+        devicesOf: (node) => this.#executorOf(node).report.devices,
         watchdogOf: () => this.watchdogOf,
       }, this.now);
       this.results.push(...this.fencer.drain());
