@@ -1,4 +1,4 @@
-/** Submits a request, and repeats it while the daemon waits for a successor to get ready. */
+/** Submits a request, and repeats it while the daemon postpones it. */
 import type { Result } from "../../base/mod.ts";
 import type { Millis } from "../../model/mod.ts";
 import { AGENT_CALL_QUERY_STRING } from "../../views/status/mod.ts";
@@ -27,7 +27,7 @@ export async function submit(
     const answer = await postToDaemon(what, path, body, given, io);
     const waitsFor = answer.ok ? undefined : answer.problem.waitsFor;
     if (waitsFor === undefined || io.now() + PAUSE >= end) return answer;
-    if (waitsFor !== shown) io.printError(`Waiting for a successor: ${waitsFor}`);
+    if (waitsFor !== shown) io.printError(`Command postponed: ${waitsFor}`);
     shown = waitsFor;
     await io.pause(PAUSE);
   }

@@ -93,7 +93,7 @@ export class Node {
     this.#commands = new CommandQueue(
       this.#parts,
       (command, at) => this.#applyRequest(command, at),
-      (command, at) => this.#judge(command, at),
+      (command, verifying, at) => this.#judge(command, verifying, at),
     );
     this.#coordination = new Coordination(this.#parts);
     this.#dispatch = new ActionDispatch(this.#parts);
@@ -537,6 +537,7 @@ export class Node {
   /** Runs the guard, and changes nothing. An invalid request is left to `#applyRequest`. */
   *#judge(
     { request, by, wall }: EngineInput & { kind: "request" },
+    verifying: readonly NodeName[],
     now: Instant,
   ): Generator<void, Verdict> {
     if (!isGuarded(request)) return {};
@@ -544,7 +545,7 @@ export class Node {
     if (!accepted.ok) return {};
     const view = { ...this.#view(now), settings: accepted.value.settings };
     const after = this.#coordination.clusterState(view, now);
-    return yield* judge(request, view, this.clusterState(now), after);
+    return yield* judge(request, view, this.clusterState(now), after, { verifying });
   }
 
   #requestContext(now: Instant): AdminRequestContext {

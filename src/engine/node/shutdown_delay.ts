@@ -105,7 +105,7 @@ export class ShutdownDelay {
         )
       );
       if (candidates.length === 0) continue;
-      const verdict = yield* judge(request, standby, before, after, [unit]);
+      const verdict = yield* judge(request, standby, before, after, { units: [unit] });
       if (verdict.waitsFor !== undefined) return verdict;
       // A demotion waits for its replica, but the address of MariaDB would be down meanwhile.
       const moves = verdict.switchovers?.filter(({ check }) => check !== undefined) ?? [];

@@ -42,6 +42,8 @@ export const DISK_SCHEMA = v.object({
   shellPid: v.optional(WHOLE_NUMBER_SCHEMA),
   /** The names of those processes. */
   strangers: v.optional(LENGTH_LIMITED_TEXT_SCHEMA),
+  /** Why the search for those processes has failed. */
+  searchProblem: v.optional(LENGTH_LIMITED_TEXT_SCHEMA),
   /** The processes and mounts that keep the disk from being free after a stop, if hb found any. */
   holders: v.optional(LENGTH_LIMITED_TEXT_SCHEMA),
   /** Of the file system. Null if unknown. */

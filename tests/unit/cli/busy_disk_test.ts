@@ -151,3 +151,25 @@ Deno.test("after maintenance, a service starts only when its disk has been probe
   );
   assertEquals(starts.map(({ operation }) => operation.resource.id).join(), "files,ledger");
 });
+
+Deno.test("a move waits for a slow search for the disk's users", async () => {
+  for (
+    const [users, status] of [[{ shellPid: 77 }, /^\[1\].*PID\s+77/s], [{}, /^\[0\]/]] as const
+  ) {
+    const rig = pairWith({ isMounted: false });
+    rig.readiness.enable();
+    rig.run(1000);
+    rig.readiness.duration = 12_000;
+    const facts = { ...NOTHING_OBSERVED, disks: [{ ...DISK, ...users }] };
+    rig.onHost(n1, 10_000, () => rig.sendInput(n1, { kind: "hostObserved", facts }));
+    assertMatch(await hb(rig, n2, "move data n2"), status);
+    assertEquals(placesIn(rig), ["shellPid" in users ? n1 : n2]);
+  }
+});
+
+Deno.test("a move needs --force if the disk's users are unknown", async () => {
+  const rig = pairWith({ isMounted: false }, { searchProblem: "systemctl show failed" });
+  assertMatch(await hb(rig, n2, "move data n2"), /^\[1\].*systemctl\s+show\s+failed/s);
+  assertEquals(placesIn(rig), [n1]);
+  assertMatch(await hb(rig, n2, "move data n2 --force"), /^\[0\]/);
+});

@@ -1,4 +1,5 @@
 /** Combines the last scan with what the agents have done since, and derives the report from both. */
+import type { Result } from "../../../base/mod.ts";
 import {
   type Disk,
   isMountedTwice,
@@ -22,9 +23,16 @@ const MAX_DISKS = 64;
 
 export type Phase = "starting" | "active" | "stopping" | "stoppingInDoubt" | "stopped";
 
+/** A search for the strangers of a mount that has found some, or has failed. */
+export interface Search {
+  readonly resource: ResourceId;
+  readonly path: string;
+  readonly users: Result<readonly User[], string>;
+}
+
 export class DiskLedger {
   disks: readonly LocalDisk[] = [];
-  strangers: readonly { resource: ResourceId; path: string; users: readonly User[] }[] = [];
+  strangers: readonly Search[] = [];
   /** Increases with each change that outdates a scan in progress. */
   version: number = 0;
   readonly #phases = new Map<ResourceId, Phase>();
@@ -163,7 +171,7 @@ export class DiskLedger {
   }
 
   reports(): readonly Disk[] {
-    const strangersOf = (resource: ResourceId, path: string): readonly User[] | undefined =>
+    const strangersOf = (resource: ResourceId, path: string): Search["users"] | undefined =>
       this.strangers.find((one) => one.resource === resource && one.path === path)?.users;
     const disks = this.disks.map((disk) => this.#reportOf(disk));
     // A share is no such disk, but its stop ends processes too.
@@ -178,9 +186,10 @@ export class DiskLedger {
     return [...disks.toSorted((a, b) => Number(!a.unit) - Number(!b.unit)), ...shares]
       .slice(0, MAX_DISKS).map((disk) => {
         const users = strangersOf(disk.resource, disk.path);
-        return users === undefined
-          ? disk
-          : { ...disk, shellPid: users[0]?.pid, strangers: listOf(users.map(describeUser)) };
+        if (users === undefined) return disk;
+        if (!users.ok) return { ...disk, searchProblem: listOf([users.problem]) };
+        const strangers = listOf(users.value.map(describeUser));
+        return { ...disk, shellPid: users.value[0]?.pid, strangers };
       });
   }
 

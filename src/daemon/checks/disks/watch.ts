@@ -23,13 +23,13 @@ import {
   type UnmanagedMount,
 } from "../../../model/mod.ts";
 import { devicePathOf, readKernelMounts } from "./devices.ts";
-import { DiskLedger } from "./ledger.ts";
-import { findMounts, isNeeded, mayMount, type Survey } from "./mounts.ts";
+import { DiskLedger, type Search } from "./ledger.ts";
+import { findMounts, isNeeded, mayMount, type Mount, type Survey } from "./mounts.ts";
 import { findWriteFault } from "./read_only.ts";
 import { isFree } from "./release.ts";
 import { isMounted, scanDisks } from "./scan.ts";
 import { type AskKernel, askKernelWith } from "./users/client.ts";
-import { unitOf } from "./users/format.ts";
+import { type Target, unitOf, type User } from "./users/format.ts";
 import { findRunningJobs } from "./users/jobs.ts";
 import { strangersAmong } from "./users/strangers.ts";
 
@@ -74,6 +74,11 @@ export class DiskWatch {
     const resources = this.config().resources.filter(mayMount);
     const found = await this.scan(isRequested ? "command" : "thorough");
     if (found.ok) return found.value;
+    if (isRequested) {
+      this.ledger.strangers = this.#stoppable()
+        .map(({ mount: { resource, path } }) => ({ resource, path, users: found }));
+      this.publish();
+    }
     const reason = `its disks are unknown: ${found.problem}`;
     return resources.map(({ id }) => ({ resource: id, kind: "inconclusive", reason }));
   }
@@ -213,30 +218,45 @@ export class DiskWatch {
     return await result.finally(() => this.#opening = null);
   }
 
-  async #findStrangers(config: ClusterConfig): Promise<DiskLedger["strangers"]> {
-    const stopped = this.#survey.mounts.flatMap((mount) => {
+  /** The mounts that a stop on this node would free. */
+  #stoppable(): readonly { readonly mount: Mount; readonly target: Target }[] {
+    return this.#survey.mounts.flatMap((mount) => {
       const target = this.ledger.isActive(mount.resource) && this.ledger.targetOf(mount);
       return target ? { mount, target } : [];
     });
+  }
+
+  async #findStrangers(config: ClusterConfig): Promise<readonly Search[]> {
+    const stopped = this.#stoppable();
     if (stopped.length === 0) return [];
     const targets = stopped.map(({ target }) => target);
-    const answers = await this.ask({ kind: "inspect", targets }, 2 * TOOL_TIMEOUT);
-    const all: DiskLedger["strangers"][number][] = [];
+    const findings = (await this.ask({ kind: "inspect", targets }, 2 * TOOL_TIMEOUT))
+      .filter((one) => one.kind === "finding");
+    const all: Search[] = [];
     for (const { mount: { resource, path } } of stopped) {
-      const users = answers.flatMap((one) =>
-        one.kind === "finding" && one.path === path ? one.users : []
-      );
-      const tied = colocatedUnits(config, [resource], "both", isBinding);
-      // A clone keeps running when a group leaves it.
-      const isCloned = tied.some(({ clone, members }) =>
-        clone && members.some(({ id }) => id === resource)
-      );
-      const stopping = tied.flatMap(({ clone, members }) => clone && !isCloned ? [] : members);
-      const jobs = (await findRunningJobs(stopping, this.run))
-        .filter((job) => !users.some((one) => unitOf(one) === unitOf(job)));
-      const found = strangersAmong([...users, ...jobs], stopping, this.#survey.units);
-      if (found.length > 0) all.push({ resource, path, users: found });
+      const own = findings.filter((one) => one.path === path);
+      const users = own.length === 0
+        ? refuse("the search did not finish")
+        : await this.#strangersOf(resource, own.flatMap((one) => one.users), config);
+      if (!users.ok || users.value.length > 0) all.push({ resource, path, users });
     }
     return all;
+  }
+
+  async #strangersOf(
+    resource: ResourceId,
+    users: readonly User[],
+    config: ClusterConfig,
+  ): Promise<Search["users"]> {
+    const tied = colocatedUnits(config, [resource], "both", isBinding);
+    // A clone keeps running when a group leaves it.
+    const isCloned = tied.some(({ clone, members }) =>
+      clone && members.some(({ id }) => id === resource)
+    );
+    const stopping = tied.flatMap(({ clone, members }) => clone && !isCloned ? [] : members);
+    const jobs = await findRunningJobs(stopping, this.run);
+    if (!jobs.ok) return jobs;
+    const others = jobs.value.filter((job) => !users.some((one) => unitOf(one) === unitOf(job)));
+    return ok(strangersAmong([...users, ...others], stopping, this.#survey.units));
   }
 }

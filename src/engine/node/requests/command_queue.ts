@@ -84,9 +84,11 @@ const SAVE_WITHIN: Millis = 1000;
 const RETRY_AFTER: Millis = 250;
 /**
  * The longest time that a command waits for a peer's report, or for the peer's check of whether it
- * could start the resources. The command then proceeds without that data.
+ * could start the resources. The guard then judges without that data.
  */
 const PEER_DATA_WITHIN: Millis = 3000;
+/** A client repeats a postponed command within this time. */
+const REPEAT_WITHIN: Millis = 3000;
 /** The guard must finish early enough to leave time for steps 2 and 3. */
 const JUDGE_WITHIN: Millis = 5500;
 
@@ -180,6 +182,8 @@ export class CommandQueue {
   #retryAt: Instant = NEVER;
   /** The guard judges one command at a time, so that it sees the effect of the previous one. */
   #trial: Trial | null = null;
+  /** The repetition of a postponed command awaits this one, because a new one would be late too. */
+  #unfinished: { readonly verification: ReadinessRequest; readonly until: Instant } | null = null;
 
   /**
    * @param store a callback that validates and stores a command. It returns null on success, or the
@@ -188,7 +192,11 @@ export class CommandQueue {
   constructor(
     private readonly parts: Parts,
     private readonly store: (command: Command, now: Instant) => string | null,
-    private readonly judge: (command: Command, now: Instant) => Generator<void, Verdict>,
+    private readonly judge: (
+      command: Command,
+      verifying: readonly NodeName[],
+      now: Instant,
+    ) => Generator<void, Verdict>,
   ) {}
 
   get isEmpty(): boolean {
@@ -211,13 +219,20 @@ export class CommandQueue {
   submit(command: Command, now: Instant): readonly Effect[] {
     const needs = command.confirm ? requirementsOf(command.request, this.parts) : null;
     const scope = command.confirm ? readinessScopeOf(command.request) : null;
-    const verification = scope && this.parts.readiness.request(scope);
+    const verification = scope && this.#verify(command, scope, now);
     if (needs === null && verification === null) {
       return [reply(command, this.store(command, now))];
     }
     this.#waiting.add({ command, needs: needs ?? {}, arrived: now, verification });
     this.#retryAt = now;
     return [];
+  }
+
+  #verify({ request }: Command, scope: "all" | "own", now: Instant): ReadinessRequest | null {
+    const unfinished = isGuarded(request) ? this.#unfinished : null;
+    if (unfinished === null || now >= unfinished.until) return this.parts.readiness.request(scope);
+    this.#unfinished = null;
+    return unfinished.verification;
   }
 
   settle(now: Instant): readonly Effect[] {
@@ -244,7 +259,7 @@ export class CommandQueue {
     const verifying = verification === null ? [] : readiness.awaited(verification);
     const awaitsPeers = verifying.length > 0 || (needs.reports && this.#lacksReports());
     if (awaitsPeers && !lacksQuorum && now < instantAfter(arrived, PEER_DATA_WITHIN)) return [];
-    const verdict = lacksQuorum || isLate ? {} : this.#verdictOn(waiting, now);
+    const verdict = lacksQuorum || isLate ? {} : this.#verdictOn(waiting, verifying, now);
     if (verdict === null) return [];
     this.#waiting.delete(waiting);
     if (this.#trial?.waiting === waiting) this.#trial = null;
@@ -259,7 +274,10 @@ export class CommandQueue {
       const remedy = `Check hb status, and repeat the command on a node that has quorum${local}`;
       return [reply(command, `${self} ${why}; nothing was changed. ${remedy}`)];
     }
-    const { problem, warning } = verdict;
+    const { problem, warning, waitsFor } = verdict;
+    if (waitsFor !== undefined && verification !== null && verifying.length > 0) {
+      this.#unfinished = { verification, until: instantAfter(now, REPEAT_WITHIN) };
+    }
     if (problem !== undefined) return [{ ...verdict, kind: "reply", id: command.id, problem }];
     const stale = isGuarded(command.request) && verifying.length > 0
       ? `the readiness check of ${verifying.join(", ")} took more than ` +
@@ -271,7 +289,7 @@ export class CommandQueue {
   }
 
   /** Returns null while the guard is still planning, or a replica is catching up. */
-  #verdictOn(waiting: Waiting, now: Instant): Verdict | null {
+  #verdictOn(waiting: Waiting, verifying: readonly NodeName[], now: Instant): Verdict | null {
     const { command, command: { request }, arrived } = waiting;
     if (!isGuarded(request)) return {};
     const isLate = now >= instantAfter(arrived, JUDGE_WITHIN);
@@ -294,14 +312,18 @@ export class CommandQueue {
           `changed. Repeat the command, or use hb ${request.kind} with --force`,
       };
     }
-    const trial = this.#trial ??= { waiting, stages: this.judge(command, now), nextAt: now };
+    const trial = this.#trial ??= {
+      waiting,
+      stages: this.judge(command, verifying, now),
+      nextAt: now,
+    };
     if (trial.waiting !== waiting) return null;
     trial.nextAt = instantAfter(now, 1);
     const verdict = advance(trial.stages, this.parts.change.active.config);
     if (verdict?.switchovers === undefined) return verdict;
     const catchUp = new CatchUp(this.parts.replicas, verdict.switchovers, arrived);
     trial.accepted = { verdict, catchUp };
-    return this.#verdictOn(waiting, now);
+    return this.#verdictOn(waiting, verifying, now);
   }
 
   #write(

@@ -25,6 +25,7 @@ import {
   FLAWS,
   isWitness,
   mariadbGroupOf,
+  mountPointsOf,
   type NodeName,
   type Unit,
 } from "../../../model/mod.ts";
@@ -97,17 +98,23 @@ export function advance(
   return null;
 }
 
+interface Scope {
+  /** Limits the verdict to their services. */
+  readonly units?: readonly Unit[];
+  /** The nodes whose readiness verification, and so the search for a disk's users, has not ended. */
+  readonly verifying?: readonly NodeName[];
+}
+
 /**
  * Yields between the stages of planning.
  * @param view includes the command's settings, as `after` does.
- * @param units limits the verdict to their services.
  */
 export function* judge(
   request: Guarded,
   view: ActiveConfigWithRuntimeState,
   before: ClusterState,
   after: ClusterState,
-  units: readonly Unit[] = view.units,
+  { units = view.units, verifying = [] }: Scope,
 ): Generator<void, Verdict> {
   const without = yield* outcomeOf(before);
   const outcome = yield* outcomeOf(after);
@@ -141,11 +148,8 @@ export function* judge(
     if ((service.promoted || check) && from && to) {
       switchovers.push({ unit: service.unit, from, to, check });
     }
-    const inUse = from && describeStrangers(service, from, before);
-    if (inUse) {
-      const remedy = `Wait until they have finished, end them${orForce}`;
-      return { problem: `${inUse}. Nothing was changed, because hb would kill them. ${remedy}` };
-    }
+    const inUse = from && judgeUsers(service, from, before, verifying.includes(from), orForce);
+    if (inUse) return inUse;
     const flaw = from && to && successors.newFlawOf(service.unit, from, to);
     if (!flaw) continue;
     const { reason, remedy } = describeFlaw(flaw);
@@ -234,19 +238,37 @@ function* judgeArrival(
   return { problem: `${waitsFor}. Nothing was changed`, waitsFor };
 }
 
-/** The stop would kill those processes, which cannot be undone. */
-function describeStrangers(
-  { id }: RunningService,
+/** The stop of a disk kills its users, which cannot be undone. */
+function judgeUsers(
+  { id, unit }: RunningService,
   node: NodeName,
   state: ClusterState,
-): string | null {
-  const disk = state.nodes.find(({ name }) => name === node)?.disks
-    ?.find(({ resource, shellPid }) => resource === id && shellPid !== undefined);
-  return disk === undefined
-    ? null
-    : `processes that hb does not manage use ${disk.path} on ${node}: ${
-      disk.strangers ?? `PID ${disk.shellPid}`
-    }`;
+  isSearching: boolean,
+  orForce: string,
+): Verdict | null {
+  const disks = state.nodes.find(({ name }) => name === node)?.disks
+    ?.filter(({ resource }) => resource === id) ?? [];
+  const refusal = (cause: string, remedy: string): string =>
+    `${cause}. Nothing was changed, because hb would kill them. ${remedy}${orForce}`;
+  const [path] = [
+    ...disks.flatMap(({ path, atStop }) => atStop === "kept" ? [] : path),
+    ...mountPointsOf(unit.members.filter((one) => one.id === id)),
+  ];
+  if (isSearching && path !== undefined) {
+    const waitsFor = `${node} is still searching for processes that use ${path}`;
+    return { problem: refusal(waitsFor, "Repeat the command"), waitsFor };
+  }
+  for (const { path, shellPid, strangers = `PID ${shellPid}`, searchProblem } of disks) {
+    if (searchProblem !== undefined) {
+      const cause = `${node} cannot list the processes that use ${path}: ${searchProblem}`;
+      return { problem: refusal(cause, "Repeat the command") };
+    }
+    if (shellPid !== undefined) {
+      const cause = `processes that hb does not manage use ${path} on ${node}: ${strangers}`;
+      return { problem: refusal(cause, "Wait until they have finished, end them") };
+    }
+  }
+  return null;
 }
 
 const MAX_NAMES = 5;

@@ -108,7 +108,7 @@ const SWITCHOVERS = [
 for (const line of SWITCHOVERS) {
   Deno.test(`hb ${line} waits for a starting replica, but not for a current one`, async () => {
     const rig = await patched(DATABASE);
-    assertMatch(await hb(rig, n1, line), /^\[0\].*Waiting for a successor: /s);
+    assertMatch(await hb(rig, n1, line), /^\[0\].*Command postponed: /s);
     rig.run(1000);
     assertEquals(rig.actions.slice(0, 2), ["start db n2", "demote db n1"]);
     assertEquals(primaries(rig), [n2]);

@@ -162,7 +162,7 @@ Deno.test("one fresh failure postpones a move, and refuses none", async () => {
   assertMatch(pair.rig.nagios(), /^CLUSTER OK/);
   assertMatch(
     await hb(pair.rig, n1, "standby --timeout 3s"),
-    /^\[1\] Waiting for a successor.*502/,
+    /^\[1\] Command postponed.*502/,
   );
   pair.answers = () => ({});
   await pair.run(3);

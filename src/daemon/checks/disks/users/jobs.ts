@@ -1,4 +1,5 @@
 /** The running job of a member's timer counts as a user of the disk, even without an open file. */
+import { ok, type Result } from "../../../../base/mod.ts";
 import { unitListOf } from "../../../../engine/executor/mod.ts";
 import type { RunUtility } from "../../../../host/system/utility.ts";
 import { isTimer, type ResourceConfig } from "../../../../model/mod.ts";
@@ -8,16 +9,15 @@ import type { User } from "./format.ts";
 export async function findRunningJobs(
   resources: readonly ResourceConfig[],
   run: RunUtility,
-): Promise<readonly User[]> {
+): Promise<Result<readonly User[], string>> {
   const timers = resources.flatMap(({ agent }) => isTimer(agent) ? agent.type : []);
-  if (timers.length === 0) return [];
   const show = showUnitsWith(run);
   const shown = await show(timers, ["Triggers"]);
-  const names = shown.ok
-    ? [...shown.value.values()].flatMap((one) => unitListOf(one, "Triggers"))
-    : [];
+  if (!shown.ok) return shown;
+  const names = [...shown.value.values()].flatMap((one) => unitListOf(one, "Triggers"));
   const jobs = await show(names, ["Id", "MainPID", "ControlPID"]);
-  return (jobs.ok ? [...jobs.value] : []).flatMap(([unit, properties]) => {
+  if (!jobs.ok) return jobs;
+  return ok([...jobs.value].flatMap(([unit, properties]) => {
     const pid = Number(properties.get("MainPID")) || Number(properties.get("ControlPID"));
     const user = {
       name: "a job",
@@ -27,5 +27,5 @@ export async function findRunningJobs(
       hasTerminal: false,
     };
     return pid > 0 ? { pid, ...user } : [];
-  });
+  }));
 }
