@@ -38,7 +38,7 @@ export const deployCommand: Command = {
   options: [
     { name: "delete", help: "Also delete the files that this node does not have" },
     { name: "no-reload", help: "Copy and test the files, but do not reload the service" },
-    { name: "force", help: "Also replace newer files, and accept a site that stops working" },
+    { name: "force", help: "Replace newer files, and accept untested files or a broken site" },
     { name: "undo", help: "Undo the last deployment on all nodes" },
     { name: "here", isInternal: true, help: "Run one node's step from JSON on standard input" },
     ...PROCEDURE_OPTIONS.filter(({ name }) => name !== "timeout"),

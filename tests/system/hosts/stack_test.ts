@@ -84,9 +84,17 @@ bareHostScenario("one command builds a stack that loses no write", async (lab, c
   });
 
   await step("the database's configuration is compared, and can be deployed", async () => {
-    const [file, before] = ["/etc/mysql/conf.d/tuning.cnf", await databasePid(n1)];
+    const file = "/etc/mysql/conf.d/tuning.cnf";
     await n1.write(file, "[mysqld]\nmax_connections = 99\n");
-    await expectExit(n1.hb("deploy", "mariadb", "--yes"), 0, /cannot reload.*hb restart mariadb/);
+    await expectExit(
+      n1.hb("deploy", "mariadb", "--yes"),
+      1,
+      /Files not tested.*hb restart mariadb/,
+    );
+    await expectExit(n2.run("test", "-e", file), 1);
+    await expectExit(n1.hb("restart", "mariadb"), 0);
+    const before = await databasePid(n1);
+    await expectExit(n1.hb("deploy", "mariadb", "--yes"), 0);
     assertEquals([await n2.shell(`grep -c 99 ${file}`), await databasePid(n1)], ["1\n", before]);
   });
 
