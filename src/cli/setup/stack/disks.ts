@@ -202,10 +202,17 @@ export function planDiskTrial(disk: SurveyedDisk, hosts: readonly RootShellHost[
     what: `write a test file to ${disk.device} on ${writer.name}, and read it on the other nodes`,
     run: async () => {
       try {
+        const before = await run(writer, "read", disk, ...SUPERBLOCKS);
         const block = (await run(writer, "mark", disk, mark)).trim();
         const range = block === "" ? SUPERBLOCKS : [block, "1"];
         const sums = await runAllOrAbort(hosts, (host) => run(host, "read", disk, ...range));
         if (new Set(sums).size > 1) abortProcedure(describeCopy(disk));
+        if (sums[0] === before) {
+          abortProcedure(
+            `Disk not verified: hb cannot locate a file on ${disk.device}, to prove that the hosts ` +
+              "share it. Use XFS or ext4",
+          );
+        }
       } finally {
         await run(writer, "unmark", disk, mark);
       }

@@ -63,7 +63,7 @@ async function findBinding(host: RootShellHost, vip: string): Promise<string | u
     vip.replaceAll(".", "[.]")
   }([^0-9a-f]|$)`;
   const found = await host.run(
-    sh`timeout 10 grep -rIilsE -D skip --exclude-dir=hb -e ${pattern} /etc | head -n 1`,
+    sh`grep -rIilsE -D skip --exclude-dir=hb -e ${pattern} /etc | head -n 1`,
   );
   return found.trim() || undefined;
 }
