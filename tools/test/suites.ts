@@ -49,7 +49,7 @@ const PACKAGES = `apache2-bin bird2 cluster-glue curl dbus drbd-utils etcd-clien
   resource-agents rpm sudo systemd-container util-linux btrfs-progs xfsprogs ipmitool openipmi`;
 
 /** A weight is about a job's processor time divided by its wall time when it runs alone. */
-const NAMESPACES = { cores: 0.4, needs: ["dist/hb"], packages: PACKAGES } as const;
+const NAMESPACES = { cores: 0.5, needs: ["dist/hb"], packages: PACKAGES } as const;
 const DATABASES = { ...NAMESPACES, needs: ["dist/hb", "root"] } as const;
 const HOSTS = { ...DATABASES, cores: 0.6 } as const;
 /** Most of its time passes until hb notices a mistake. */
@@ -133,9 +133,17 @@ export const SUITES: readonly Suite[] = [
     tier: "ci",
     files: below("system/hosts", "deploy fence_setup nmcli power"),
     ...HOSTS,
+    cores: 0.8,
     testsBytes: true,
   },
-  { name: "upgrade", tier: "ci", files: below("system/upgrade", "rolling behaviour"), ...UPGRADES },
+  { name: "stack", tier: "ci", files: ["system/hosts/stack"], ...HOSTS, cores: 0.8 },
+  {
+    name: "upgrade",
+    tier: "ci",
+    files: below("system/upgrade", "rolling behaviour"),
+    ...UPGRADES,
+    cores: 1,
+  },
   { name: "web-week", tier: "ci", files: ["system/web_year/week"], ...HOSTS },
   {
     name: "e2e",
@@ -150,8 +158,6 @@ export const SUITES: readonly Suite[] = [
     ...NAMESPACES,
     needs: [],
   },
-  // Beside other jobs, the search for a disk's users misses the 3 s for which a command waits.
-  { name: "stack", tier: "ci", files: ["system/hosts/stack"], ...HOSTS, cores: "all" },
 
   {
     name: "long-simulations",

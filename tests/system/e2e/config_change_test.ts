@@ -2,9 +2,9 @@
  * Tests changing cluster.toml on one node at a time while the service runs. No change may move or
  * stop the service, so the client must see no downtime.
  *
- * The tests use a deadtime of 1 to 3 s. A change must not take effect until all nodes have loaded
- * it. This rule has no timeout, so the tests wait only one second before they check that the change
- * is still pending.
+ * No node is declared dead, so the deadtime is long. A change must not take effect until all nodes
+ * have loaded it. This rule has no timeout, so the tests wait only one second before they check that
+ * the change is still pending.
  */
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import {
@@ -16,10 +16,20 @@ import {
   until,
 } from "../../../src/cli/demo/lab/mod.ts";
 import { watchService } from "./continuity.ts";
-import { EVENTUAL_TIMEOUT_MS, GROUP_NAME, RELAXED, scenario, SERVICE_ADDRESS } from "./scenario.ts";
+import {
+  EVENTUAL_TIMEOUT_MS,
+  GROUP_NAME,
+  LONG_TIMERS,
+  RELAXED,
+  scenario,
+  SERVICE_ADDRESS,
+} from "./scenario.ts";
 import { monitorAddresses } from "../../support/lab/address_monitor.ts";
 
 const WAITS = 1000;
+const USUAL = 120_000;
+const LONGER = 180_000;
+const LONGER_TIMERS = { deadtime: "3m", initdead: "6m" };
 const TWO = ["n1", "n2"];
 const THREE = ["n1", "n2", "n3"];
 
@@ -57,6 +67,7 @@ class Service {
         agent: `lsb:${this.lab.service}`,
         prefer: ["n1"],
       }],
+      ...LONG_TIMERS,
       ...changes,
     });
   }
@@ -110,7 +121,7 @@ async function coordinatorFirst({ lab, n1 }: Service): Promise<readonly [LabNode
   return both[0].name === name ? both : [both[1], both[0]];
 }
 
-const WANTED = { cluster: { nodes: TWO } };
+const WANTED = { cluster: { nodes: TWO, ...LONG_TIMERS } };
 
 scenario(
   "hb apply and hb set change cluster.toml on both nodes or on neither",
@@ -121,7 +132,7 @@ scenario(
     const fileOf = (node: LabNode, suffix = "") =>
       Deno.readTextFile(`${node.directory}/cluster.toml${suffix}`);
     const before = await fileOf(n2);
-    const longer = `# Since the new switch.\n${service.file({ deadtime: "3s", initdead: "4s" })}`;
+    const longer = `# Since the new switch.\n${service.file(LONGER_TIMERS)}`;
     const given = `${n1.directory}/given.toml`;
     const apply = async (text: string, ...options: readonly string[]) => {
       await Deno.writeTextFile(given, text);
@@ -133,15 +144,15 @@ scenario(
     const applied = await apply(longer);
     assertEquals(applied.code, 0, applied.output);
     assertStringIncludes(applied.output, "The configuration is active on n1 and n2 after");
-    assertEquals(await deadtimes(n1, n2), [3000, 3000]);
+    assertEquals(await deadtimes(n1, n2), [LONGER, LONGER]);
     assertEquals([await fileOf(n1), await fileOf(n2)], [longer, longer]);
     assertEquals(await fileOf(n2, ".old"), before);
     assertStringIncludes((await apply(longer)).output, "No changes");
 
-    const set = await n2.hb("set", "cluster.deadtime", "2s");
+    const set = await n2.hb("set", "cluster.deadtime", "150s");
     assertEquals(set.code, 0, set.output);
-    assertEquals(await deadtimes(n1, n2), [2000, 2000]);
-    assertEquals(await fileOf(n1), longer.replace('deadtime = "3s"', 'deadtime = "2s"'));
+    assertEquals(await deadtimes(n1, n2), [150_000, 150_000]);
+    assertEquals(await fileOf(n1), longer.replace('deadtime = "3m"', 'deadtime = "150s"'));
 
     const after = await fileOf(n1);
     const elsewhere = '\n[[link]]\nkind = "bcast"\ninterface = "eth9"\n';
@@ -158,16 +169,16 @@ scenario("deadtime can be changed by sending SIGHUP to each node in turn", WANTE
   const service = await Service.up(lab);
   const [leader, other] = await coordinatorFirst(service);
 
-  const longer = service.file({ deadtime: "3s", initdead: "4s" });
+  const longer = service.file(LONGER_TIMERS);
   await reload(leader, longer);
   assertStringIncludes(
     await awaitPendingChange(leader, ["deadtime", "initdead"]),
     `Configuration change pending (deadtime, initdead): ${other.name}: the node has not ` +
       "loaded the new configuration. Run there: systemctl reload hb",
   );
-  assertEquals(await deadtimes(leader, other), [1000, 1000]);
+  assertEquals(await deadtimes(leader, other), [USUAL, USUAL]);
   await reload(other, longer);
-  await Promise.all([awaitDeadtime(leader, 3000), awaitDeadtime(other, 3000)]);
+  await Promise.all([awaitDeadtime(leader, LONGER), awaitDeadtime(other, LONGER)]);
 
   const shorter = service.file({});
   await reload(other, shorter);
@@ -176,9 +187,9 @@ scenario("deadtime can be changed by sending SIGHUP to each node in turn", WANTE
     "this node has loaded it. To see which nodes have not, run hb status on the DC, " +
       `${leader.name}`,
   );
-  assertEquals(await deadtimes(leader, other), [3000, 3000]);
+  assertEquals(await deadtimes(leader, other), [LONGER, LONGER]);
   await reload(leader, shorter);
-  await Promise.all([awaitDeadtime(leader, 1000), awaitDeadtime(other, 1000)]);
+  await Promise.all([awaitDeadtime(leader, USUAL), awaitDeadtime(other, USUAL)]);
   await sleepMillis(WAITS);
   await service.assertUninterrupted();
 });
@@ -190,16 +201,15 @@ scenario(
     const service = await Service.up(lab);
     const { n1, n2 } = service;
 
-    // The restart of n1's daemon must fit into this deadtime.
-    const longer = service.file({ deadtime: "6s", initdead: "12s" });
+    const longer = service.file(LONGER_TIMERS);
     await write(n2, longer);
     assertEquals(await n2.stop(), 0);
     n2.start();
     await n2.sees(GROUP_NAME, "n1", EVENTUAL_TIMEOUT_MS);
     await awaitPendingChange(n2, ["deadtime", "initdead"]);
-    assertEquals(await deadtimes(n1, n2), [1000, 1000]);
+    assertEquals(await deadtimes(n1, n2), [USUAL, USUAL]);
     await reload(n1, longer);
-    await Promise.all([awaitDeadtime(n1, 6000), awaitDeadtime(n2, 6000)]);
+    await Promise.all([awaitDeadtime(n1, LONGER), awaitDeadtime(n2, LONGER)]);
 
     const shorter = service.file({});
     await reload(n1, shorter);
@@ -208,9 +218,9 @@ scenario(
     n1.start();
     await n1.sees(GROUP_NAME, "n1", EVENTUAL_TIMEOUT_MS);
     await awaitPendingChange(n1, ["deadtime", "initdead"]);
-    assertEquals(await deadtimes(n1, n2), [6000, 6000]);
+    assertEquals(await deadtimes(n1, n2), [LONGER, LONGER]);
     await reload(n2, shorter);
-    await Promise.all([awaitDeadtime(n1, 1000), awaitDeadtime(n2, 1000)]);
+    await Promise.all([awaitDeadtime(n1, USUAL), awaitDeadtime(n2, USUAL)]);
     await sleepMillis(WAITS);
     await service.assertUninterrupted();
   },
