@@ -2,9 +2,9 @@
  * Tests changing cluster.toml on one node at a time while the service runs. No change may move or
  * stop the service, so the client must see no downtime.
  *
- * No node is declared dead, so the deadtime is long. A change must not take effect until all nodes
- * have loaded it. This rule has no timeout, so the tests wait only one second before they check that
- * the change is still pending.
+ * No node is declared dead, so the deadtime outlasts a stall. A change must not take effect until
+ * all nodes have loaded it. This rule has no timeout, so the tests wait only one second before they
+ * check that the change is still pending.
  */
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import {
@@ -16,20 +16,14 @@ import {
   until,
 } from "../../../src/cli/demo/lab/mod.ts";
 import { watchService } from "./continuity.ts";
-import {
-  EVENTUAL_TIMEOUT_MS,
-  GROUP_NAME,
-  LONG_TIMERS,
-  RELAXED,
-  scenario,
-  SERVICE_ADDRESS,
-} from "./scenario.ts";
+import { EVENTUAL_TIMEOUT_MS, GROUP_NAME, RELAXED, scenario, SERVICE_ADDRESS } from "./scenario.ts";
 import { monitorAddresses } from "../../support/lab/address_monitor.ts";
 
 const WAITS = 1000;
-const USUAL = 120_000;
-const LONGER = 180_000;
-const LONGER_TIMERS = { deadtime: "3m", initdead: "6m" };
+const USUAL = 6000;
+const LONGER = 8000;
+const TIMERS = { deadtime: "6s", initdead: "12s" };
+const LONGER_TIMERS = { deadtime: "8s", initdead: "16s" };
 const TWO = ["n1", "n2"];
 const THREE = ["n1", "n2", "n3"];
 
@@ -67,7 +61,7 @@ class Service {
         agent: `lsb:${this.lab.service}`,
         prefer: ["n1"],
       }],
-      ...LONG_TIMERS,
+      ...TIMERS,
       ...changes,
     });
   }
@@ -121,7 +115,7 @@ async function coordinatorFirst({ lab, n1 }: Service): Promise<readonly [LabNode
   return both[0].name === name ? both : [both[1], both[0]];
 }
 
-const WANTED = { cluster: { nodes: TWO, ...LONG_TIMERS } };
+const WANTED = { cluster: { nodes: TWO, ...TIMERS } };
 
 scenario(
   "hb apply and hb set change cluster.toml on both nodes or on neither",
@@ -149,10 +143,10 @@ scenario(
     assertEquals(await fileOf(n2, ".old"), before);
     assertStringIncludes((await apply(longer)).output, "No changes");
 
-    const set = await n2.hb("set", "cluster.deadtime", "150s");
+    const set = await n2.hb("set", "cluster.deadtime", "7s");
     assertEquals(set.code, 0, set.output);
-    assertEquals(await deadtimes(n1, n2), [150_000, 150_000]);
-    assertEquals(await fileOf(n1), longer.replace('deadtime = "3m"', 'deadtime = "150s"'));
+    assertEquals(await deadtimes(n1, n2), [7000, 7000]);
+    assertEquals(await fileOf(n1), longer.replace('deadtime = "8s"', 'deadtime = "7s"'));
 
     const after = await fileOf(n1);
     const elsewhere = '\n[[link]]\nkind = "bcast"\ninterface = "eth9"\n';
