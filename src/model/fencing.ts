@@ -183,8 +183,8 @@ const FENCE_DEVICE_REPORT = v.object({
   device: brandedNameSchema<FenceDeviceName>(),
   state: v.picklist(["unknown", "works", "failed"]),
   why: LENGTH_LIMITED_TEXT_SCHEMA,
-  /** The device has reported this running node as off, so it cannot fence the node. */
-  isSelfOff: v.optional(v.literal(true)),
+  /** The machine that the device has reported as off in place of this running node. */
+  wrongMachine: v.optional(LENGTH_LIMITED_TEXT_SCHEMA),
 });
 export interface FenceDeviceReport extends Infer<typeof FENCE_DEVICE_REPORT> {}
 

@@ -30,7 +30,7 @@ import {
   reconfigureFenceDeviceQueue,
   updateFenceDeviceHealth,
 } from "./device_queue.ts";
-import { isFenceDeviceCalledViaAgent, isOnlyHypervisor } from "./fence_level.ts";
+import { isFenceDeviceCalledViaAgent, isOnlyHypervisor, machineOf } from "./fence_level.ts";
 import {
   type FenceAgentResult,
   type FenceCallVerdict,
@@ -111,7 +111,12 @@ export class FenceExecutor {
       devices: [...this.#queues.values()].filter(({ isRemoved }) => !isRemoved)
         .map(({ device, state, why, isSelfOff }) =>
           this.unfencer.healthOf(device.name) ??
-            { device: device.name, state, why, ...isSelfOff && { isSelfOff } }
+            {
+              device: device.name,
+              state,
+              why,
+              ...isSelfOff && { wrongMachine: machineOf(device, this.self) },
+            }
         ),
       ...this.unfencer.isConfigured ? { unfencing: this.unfencer.report } : {},
     };

@@ -7,8 +7,10 @@ import {
   type FenceAttempt,
   type FenceDeviceConfig,
   type FencingConfig,
+  MAX_SENT_EXPLANATION_LENGTH,
   type NodeName,
   powerFenceDevicesOf,
+  truncateWithEllipsis,
 } from "../../model/mod.ts";
 
 export interface FenceLevelDeviceAction {
@@ -124,3 +126,12 @@ export function isOnlyHypervisor(
   );
   return hypervisors.length === 1 && hypervisors[0]?.name === device.name;
 }
+
+/** Names what the device switches for the node, so that a correction of the device changes it. */
+export const machineOf = ({ params, targets }: FenceDeviceConfig, node: NodeName): string =>
+  truncateWithEllipsis(
+    `${params["uuid"] ?? params["plug"] ?? params["port"] ?? targets[node]} on ${
+      params["ip"] ?? params["ipaddr"]
+    }`,
+    MAX_SENT_EXPLANATION_LENGTH,
+  );

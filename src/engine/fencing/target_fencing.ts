@@ -22,6 +22,7 @@ import type { DispatchedFenceCallResult, DispatchedFenceCallTracker } from "./fe
 import {
   type FenceLevelDeviceAction,
   fenceLevelsOf,
+  machineOf,
   withOnlyPowerOffLevels,
 } from "./fence_level.ts";
 import {
@@ -230,10 +231,11 @@ export class NodeFencingProcedure {
    * false if the step must wait for a busy device or for the node's watchdog.
    */
   #beginStep(round: FenceRound, step: FenceLevelDeviceAction, context: StepContext): boolean {
-    const misreports = context.view.devicesOf(this.target)
-      .some(({ device, isSelfOff }) => isSelfOff && device === step.device.name);
+    const machine = machineOf(step.device, this.target);
+    const misreports = step.action !== "on" && context.view.devicesOf(this.target)
+      .some(({ device, wrongMachine }) => device === step.device.name && wrongMachine === machine);
     const refusal = misreports
-      ? `it reported ${this.target} as off while that node was running`
+      ? `it reported ${machine} as off while ${this.target} was running`
       : reasonToRefuseFencing(context.view.fencing, step.device.name, this.target);
     if (refusal !== null) {
       this.#setRound(advanceFenceRoundOnRefusal(round, refusal));

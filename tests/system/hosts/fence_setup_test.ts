@@ -95,7 +95,6 @@ bareHostScenario("hb setup finds, tests and uses fence devices", async (lab, con
   await n3.shell("touch /run/migrated-n2");
   await expectExit(n1.hb("fence", "n2", "--timeout", "20s"), 1, /n2 has migrated/);
   await expectExit(n1.hb("node", "add", "n2", "--yes"), 1, /Wrong fence target/);
-  await expectExit(n1.hb("set", "fence.libvirt.nodes.n2", guestUuid(1)), 0);
   await n1.shell("hb set fence.libvirt.monitor 5s");
   const warns = async (): Promise<boolean> =>
     /running node as off/.test((await n1.hb("status")).output);

@@ -29,8 +29,8 @@ export async function requirePoweredOn(
     if (areOff.includes(false)) continue;
     const { name } = level[0]!;
     host.fail(
-      `Wrong fence target: ${name} reports this running host as off. Give the device the new ` +
-        `machine, as with: hb set fence.${name}.nodes.${host.name} MACHINE`,
+      `Wrong fence target: ${name} reports this running host as off. Give that device the new ` +
+        "machine or controller with: hb config edit",
     );
   }
 }

@@ -457,3 +457,12 @@ Deno.test("a device that has reported the running target as off is not used, but
   cluster.run(120_000);
   assertEquals(fencedBy(), ["libvirt"]);
 });
+
+Deno.test("a corrected device fences a node that can no longer report the correction", () => {
+  const devices = [device("libvirt", { monitor: 60_000 })];
+  const cluster = new FencingSimulation(devices, (one, by) => by === n2 ? isOff() : works(one, by));
+  cluster.run(15_000).needs = [need(n2)];
+  assertEquals(cluster.run(30_000).results, []);
+  devices[0] = { ...devices[0]!, targets: { ...devices[0]!.targets, [n2]: "new-machine" } };
+  assert(cluster.run(70_000).results.length > 0);
+});
