@@ -86,6 +86,7 @@ bareHostScenario("one command builds a stack that loses no write", async (lab, c
   await step("the database's configuration is compared, and can be deployed", async () => {
     const file = "/etc/mysql/conf.d/tuning.cnf";
     await n1.write(file, "[mysqld]\nmax_connections = 99\n");
+    await n1.shell(`touch -d yesterday ${file}`);
     await expectExit(
       n1.hb("deploy", "mariadb", "--yes"),
       1,
