@@ -54,7 +54,8 @@ export async function findMisplacedData(
 
 /** A web application's uploads are in a directory that the server's workers can write. */
 const FIND_UPLOADS = `for user in www-data apache nginx; do id -u $user >/dev/null 2>&1 || continue
-find /var/www /usr/share/nginx /srv -xdev "$@" -type d \\( -user $user -perm -200 -o -group $user -perm -020 -o -perm -002 \\) -print -prune 2>/dev/null
+timeout 120 find /var/www /usr/share/nginx /srv -xdev "$@" -type d \\( -user $user -perm -200 -o -group $user -perm -020 -o -perm -002 \\) -print -prune 2>/dev/null
+[ $? != 124 ] || echo "directories that hb could not search in 2 minutes"
 done | sort -u | head -n 5`;
 
 export async function findLocalUploads(

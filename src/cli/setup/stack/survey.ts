@@ -63,7 +63,8 @@ async function findBinding(host: RootShellHost, vip: string): Promise<string | u
     vip.replaceAll(".", "[.]")
   }([^0-9a-f]|$)`;
   const found = await host.run(
-    sh`grep -rIilsE -D skip --exclude-dir=hb -e ${pattern} /etc | head -n 1`,
+    sh`{ timeout 120 grep -rIilsE -D skip --exclude-dir=hb -e ${pattern} /etc
+[ $? != 124 ] || echo /etc; } | head -n 1`,
   );
   return found.trim() || undefined;
 }
