@@ -409,6 +409,7 @@ export class Daemon {
       pingVirtualIps: (resources) => this.#services.virtualIpPings.ask(resources),
       verifyReadiness: (resources, isRequested) =>
         void this.#services.readiness.verify(resources, isRequested),
+      searchDisks: () => void this.#services.readiness.answerSearch(this.#services.disks.search()),
       scanFiles: (request) => this.#services.readiness.scanFiles(request),
       watchSites: (interest) => this.#services.readiness.watchSites(interest),
       cleanUp: (resource) => this.#disks.cleanUp(resource),

@@ -99,6 +99,7 @@ export interface EngineEffectHandlers {
   pingVirtualIps(resources: readonly ResourceConfig[]): void;
   checkServices(services: readonly ServiceToHealthCheckViaVip[]): void;
   verifyReadiness(resources: readonly ResourceConfig[], isRequested: boolean): void;
+  searchDisks(): void;
   scanFiles(request: number): void;
   watchSites(interest: SiteInterest): void;
   cleanUp(resource: ResourceId | null): void;
@@ -350,6 +351,8 @@ export class Driver {
         return this.handlers.pingVirtualIps(effect.resources);
       case "verifyReadiness":
         return this.handlers.verifyReadiness(effect.resources, effect.isRequested);
+      case "searchDisks":
+        return this.handlers.searchDisks();
       case "scanFiles":
         return this.handlers.scanFiles(effect.request);
       case "watchSites":

@@ -132,7 +132,7 @@ export class DaemonBackgroundServices {
         if (input.kind === "hostObserved") this.#sharedFiles.note(input.facts.files);
       },
       () => requirementsOf(this.config, self),
-      (isRequested) => this.disks.verify(isRequested),
+      () => this.disks.verify(),
       () => this.config,
     );
     this.disks = new DiskWatch(

@@ -69,6 +69,8 @@ export type Effect =
     /** A command or a failed start needs a new result, so no preflight may be omitted. */
     readonly isRequested: boolean;
   }
+  /** Searches for the users of the disks, reports them, and then sends `disksSearched`. */
+  | { readonly kind: "searchDisks" }
   /** Hashes the compared files again. A later `hostObserved` input repeats the request's number. */
   | { readonly kind: "scanFiles"; readonly request: number }
   /** Replaces the sites that the daemon requests. `hostObserved` inputs bring their answers. */

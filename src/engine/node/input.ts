@@ -102,6 +102,7 @@ export type EngineInput =
     /** The host's new name, if it has changed. */
     readonly renamedTo?: string;
   }
+  | { readonly kind: "disksSearched" }
   /** The host's sockets, firewall and compared files. The daemon repeats them periodically. */
   | { readonly kind: "hostObserved"; readonly facts: ObservedHost }
   /** The local interface of a cluster link has gone down or come up. */

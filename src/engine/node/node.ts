@@ -93,7 +93,7 @@ export class Node {
     this.#commands = new CommandQueue(
       this.#parts,
       (command, at) => this.#applyRequest(command, at),
-      (command, verifying, at) => this.#judge(command, verifying, at),
+      (command, searching, at) => this.#judge(command, searching, at),
     );
     this.#coordination = new Coordination(this.#parts);
     this.#dispatch = new ActionDispatch(this.#parts);
@@ -316,6 +316,8 @@ export class Node {
         return this.#emit(
           ...this.#parts.readiness.finish(input.findings, () => this.#excludedHere(now), now),
         );
+      case "disksSearched":
+        return this.#parts.readiness.finishSearch();
       case "hostObserved":
         this.#parts.observations.noteHost(input.facts);
         this.#parts.data.noteHost(input.facts);
@@ -537,7 +539,7 @@ export class Node {
   /** Runs the guard, and changes nothing. An invalid request is left to `#applyRequest`. */
   *#judge(
     { request, by, wall }: EngineInput & { kind: "request" },
-    verifying: readonly NodeName[],
+    searching: readonly NodeName[],
     now: Instant,
   ): Generator<void, Verdict> {
     if (!isGuarded(request)) return {};
@@ -545,7 +547,7 @@ export class Node {
     if (!accepted.ok) return {};
     const view = { ...this.#view(now), settings: accepted.value.settings };
     const after = this.#coordination.clusterState(view, now);
-    return yield* judge(request, view, this.clusterState(now), after, { verifying });
+    return yield* judge(request, view, this.clusterState(now), after, { searching });
   }
 
   #requestContext(now: Instant): AdminRequestContext {

@@ -12,6 +12,11 @@ import {
 
 const REASONS = nameKeyedRecordSchema(LENGTH_LIMITED_TEXT_SCHEMA, brandedNameSchema<ResourceId>());
 
+const ANSWERS = nameKeyedRecordSchema(
+  v.object({ generation: GENERATION_SCHEMA, request: WHOLE_NUMBER_SCHEMA }),
+  brandedNameSchema<NodeName>(),
+);
+
 export const STANDBY_READINESS_REPORT_SCHEMA = v.object({
   /**
    * The state of this node's check of whether it could start the resources. It is `starting` until
@@ -39,10 +44,9 @@ export const STANDBY_READINESS_REPORT_SCHEMA = v.object({
    * For each node, the last value of its `request` counter that had arrived when this check began.
    * A node that requested a new check can thus see whether this result answers its request.
    */
-  answered: nameKeyedRecordSchema(
-    v.object({ generation: GENERATION_SCHEMA, request: WHOLE_NUMBER_SCHEMA }),
-    brandedNameSchema<NodeName>(),
-  ),
+  answered: ANSWERS,
+  /** The same for the search for the disks' users, which waits for no preflight. */
+  searched: v.optional(ANSWERS),
 });
 export interface StandbyReadinessReport extends Infer<typeof STANDBY_READINESS_REPORT_SCHEMA> {}
 

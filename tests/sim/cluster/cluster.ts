@@ -389,6 +389,8 @@ export class SimulatedCluster {
         return this.external.execute(name, daemon, effect);
       case "verifyReadiness":
         return this.readiness.verify(name, daemon, effect.resources);
+      case "searchDisks":
+        return this.readiness.search(name, daemon);
       case "watchSites":
         return void this.siteInterests.set(name, effect.interest);
       case "scanFiles":

@@ -8,6 +8,8 @@ import type { SimulatedCluster, SimulatedDaemon } from "./cluster.ts";
 
 export class SimulatedReadiness {
   duration: Millis = 100;
+  /** Null if the search for the disks' users ends only with the verification. */
+  searchDuration: Millis | null = null;
   #isEnabled = false;
   readonly #broken = new Set<string>();
 
@@ -40,6 +42,12 @@ export class SimulatedReadiness {
 
   start(name: NodeName, daemon: SimulatedDaemon): void {
     if (this.#isEnabled) this.cluster.deliver(name, daemon, { kind: "readinessDue" });
+  }
+
+  search(name: NodeName, daemon: SimulatedDaemon): void {
+    if (this.searchDuration === null) return;
+    const end = () => this.cluster.deliver(name, daemon, { kind: "disksSearched" });
+    this.cluster.onHost(name, this.searchDuration, end);
   }
 
   verify(name: NodeName, daemon: SimulatedDaemon, resources: readonly ResourceConfig[]): void {

@@ -152,14 +152,15 @@ Deno.test("after maintenance, a service starts only when its disk has been probe
   assertEquals(starts.map(({ operation }) => operation.resource.id).join(), "files,ledger");
 });
 
-Deno.test("a move waits for a slow search for the disk's users", async () => {
+Deno.test("a move waits for a slow search for the disk's users, but not for a preflight", async () => {
   for (
     const [users, status] of [[{ shellPid: 77 }, /^\[1\].*PID\s+77/s], [{}, /^\[0\]/]] as const
   ) {
     const rig = pairWith({ isMounted: false });
     rig.readiness.enable();
     rig.run(1000);
-    rig.readiness.duration = 12_000;
+    rig.readiness.duration = 600_000;
+    rig.readiness.searchDuration = 12_000;
     const facts = { ...NOTHING_OBSERVED, disks: [{ ...DISK, ...users }] };
     rig.onHost(n1, 10_000, () => rig.sendInput(n1, { kind: "hostObserved", facts }));
     assertMatch(await hb(rig, n2, "move data n2"), status);

@@ -65,6 +65,7 @@ class DriverFixture {
       transferReceived: () => void this.log.push("transferReceived"),
       verifyReadiness: () => void this.log.push("verifyReadiness"),
       scanFiles: () => void this.log.push("scanFiles"),
+      searchDisks: () => void this.log.push("searchDisks"),
       watchSites: () => {},
       cleanUp: () => void this.log.push("cleanUp"),
       checkServices: () => void this.log.push("check services"),

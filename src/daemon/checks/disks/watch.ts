@@ -5,6 +5,7 @@
 import { ok, refuse, type Result } from "../../../base/mod.ts";
 import type { ResourceReadinessProblem } from "../../../engine/node/mod.ts";
 import { runHostUtility } from "../../../host/process/run_tool.ts";
+import { bootNow } from "../../../host/system/clock.ts";
 import { guard } from "../../../host/system/guard.ts";
 import { PeriodicTask } from "../../../host/system/periodic_task.ts";
 import { awaitWithTimeout } from "../../../host/system/time_limit.ts";
@@ -13,9 +14,11 @@ import {
   type ClusterConfig,
   colocatedUnits,
   type Disk,
+  type Instant,
   isBinding,
   isWitness,
   type Millis,
+  millisBetween,
   type NodeName,
   type ResourceId,
   sharingOf,
@@ -39,6 +42,8 @@ const INTERVAL: Millis = 10_000;
 const TOOL_TIMEOUT: Millis = 5000;
 /** An agent waits no longer for a scan to close a device. */
 const CLOSED_WITHIN: Millis = 2000;
+/** The guard reads them after the search, when the other nodes have answered too. */
+const STRANGERS_LAST: Millis = 60_000;
 
 type Findings = readonly ResourceReadinessProblem[];
 /** A thorough scan asks systemd again. One for a command also finds the disks' strangers. */
@@ -53,6 +58,8 @@ export class DiskWatch {
   #agents: number = 0;
   #opening: Promise<unknown> | null = null;
   #queue: Promise<unknown> = Promise.resolve();
+  #search: Promise<Result<Findings, string>> | null = null;
+  #searchedAt: Instant = bootNow();
   readonly #task = new PeriodicTask(async () => {
     await this.scan("quick");
     return this.#interval();
@@ -70,17 +77,23 @@ export class DiskWatch {
   }
 
   /** Scans everything again, and returns the resources whose device is absent. */
-  async verify(isRequested: boolean = false): Promise<Findings> {
+  async verify(): Promise<Findings> {
     const resources = this.config().resources.filter(mayMount);
-    const found = await this.scan(isRequested ? "command" : "thorough");
+    const found = await (this.#search ?? this.scan("thorough"));
     if (found.ok) return found.value;
-    if (isRequested) {
-      this.ledger.strangers = this.#stoppable()
-        .map(({ mount: { resource, path } }) => ({ resource, path, users: found }));
-      this.publish();
-    }
     const reason = `its disks are unknown: ${found.problem}`;
     return resources.map(({ id }) => ({ resource: id, kind: "inconclusive", reason }));
+  }
+
+  /** Scans everything again, and reports the disks' strangers. */
+  async search(): Promise<void> {
+    const found = await (this.#search = this.scan("command"));
+    this.#search = null;
+    this.#searchedAt = bootNow();
+    if (found.ok) return;
+    this.ledger.strangers = this.#stoppable()
+      .map(({ mount: { resource, path } }) => ({ resource, path, users: found }));
+    this.publish();
   }
 
   async unmanaged(): Promise<Result<readonly UnmanagedMount[], string>> {
@@ -202,7 +215,8 @@ export class DiskWatch {
       if (version !== ledger.version) continue;
       ledger.update(scan.value.disks, needed);
       if (isThorough) {
-        ledger.strangers = depth === "command" ? await this.#findStrangers(config) : [];
+        if (depth === "command") ledger.strangers = await this.#findStrangers(config);
+        else if (millisBetween(this.#searchedAt, bootNow()) > STRANGERS_LAST) ledger.strangers = [];
         this.#scanned = config;
         this.#task.runAfter(this.#interval());
       }

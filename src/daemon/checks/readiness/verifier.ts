@@ -60,9 +60,8 @@ export class StartPrerequisiteVerifier {
     private readonly host: () => HostFacts,
     private readonly turn: (input: EngineInput) => void,
     requirements?: () => readonly Requirement[],
-    private readonly verifyDisks: (
-      isRequested: boolean,
-    ) => Promise<readonly ResourceReadinessProblem[]> = () => Promise.resolve([]),
+    private readonly verifyDisks: () => Promise<readonly ResourceReadinessProblem[]> = () =>
+      Promise.resolve([]),
     private readonly config?: () => ClusterConfig,
   ) {
     this.#observer = new HostObserver(
@@ -102,7 +101,7 @@ export class StartPrerequisiteVerifier {
     };
     const [programs, disks] = await Promise.all([
       verifyAgentsAndRunPreflights(resources, this.host(), this.#closed.signal, runPreflight),
-      this.#verifyStorage(resources, isRequested),
+      this.#verifyStorage(resources),
       this.#observer.refresh(resources, isRequested),
     ]);
     this.#resources = resources;
@@ -113,16 +112,20 @@ export class StartPrerequisiteVerifier {
   /** The engine also compares the disks when the surveys arrive, so those must come last. */
   async #verifyStorage(
     resources: readonly ResourceConfig[],
-    isRequested: boolean,
   ): Promise<readonly ResourceReadinessProblem[]> {
     // A witness has no resources.
     const config = resources.length > 0 ? this.config?.() : undefined;
     const [disks, surveys] = await Promise.all([
-      this.verifyDisks(isRequested),
+      this.verifyDisks(),
       config && this.#surveyor.survey(config),
     ]);
     if (surveys) this.#observer.noteSurveys(surveys);
     return disks;
+  }
+
+  async answerSearch(search: Promise<void>): Promise<void> {
+    await search;
+    if (!this.#closed.signal.aborted) this.turn({ kind: "disksSearched" });
   }
 
   scanFiles(request: number): void {

@@ -5,6 +5,7 @@
  * A command that may move resources needs fresh results from all nodes:
  * - The node that runs the command increments the `request` number in its report.
  * - Every node repeats its verification, and copies that number to `answered` in its own report.
+ * - Every node also searches for the users of its disks, and copies the number to `searched`.
  *
  * This exchange needs no retries, because hb already recovers lost reports. An unchanged result
  * causes no network traffic.
@@ -46,8 +47,12 @@ export interface ReadinessRequest {
   readonly peers: number | null;
 }
 
-interface Verification extends Pick<StandbyReadinessReport, "answered"> {
+/** The requests that had arrived when a verification or a search began. */
+interface Requests extends Pick<StandbyReadinessReport, "answered"> {
   readonly request: number;
+}
+
+interface Verification extends Requests {
   readonly config: ClusterConfig;
   readonly active: ReadonlySet<ResourceId>;
 }
@@ -78,6 +83,8 @@ export class ResourceReadinessTracker {
   #peerRequests: StandbyReadinessReport["answered"] = {};
   #ownRequest = 0;
   #ownAnswered = 0;
+  #searched: Requests = { request: 0, answered: this.#peerRequests };
+  #search: Requests | null = null;
   readonly #alarms = new Set<ResourceId>();
 
   constructor(
@@ -129,14 +136,28 @@ export class ResourceReadinessTracker {
   }
 
   /** Returns the nodes that have not answered the request yet. */
-  awaited({ own, peers: request }: ReadinessRequest): readonly NodeName[] {
+  awaited(request: ReadinessRequest): readonly NodeName[] {
+    return this.#without(request, this.#ownAnswered, ({ answered }) => answered);
+  }
+
+  /** Returns the nodes that have not searched their disks for the request yet. */
+  searching(request: ReadinessRequest): readonly NodeName[] {
+    const unsearched = this.#without(request, this.#searched.request, ({ searched }) => searched);
+    return this.awaited(request).filter((node) => unsearched.includes(node));
+  }
+
+  #without(
+    { own, peers: request }: ReadinessRequest,
+    ownAnswer: number,
+    answersIn: (report: StandbyReadinessReport) => Requests["answered"] | undefined,
+  ): readonly NodeName[] {
     const peers = request === null ? [] : this.membership.names.filter((node) => {
       const report = this.of(node);
-      const answer = report?.answered[this.self];
+      const answer = report && answersIn(report)?.[this.self];
       return report !== undefined &&
         (answer?.generation !== this.generation || answer.request < request);
     });
-    return this.#ownAnswered < own ? [this.self, ...peers] : peers;
+    return ownAnswer < own ? [this.self, ...peers] : peers;
   }
 
   notePeer(report: NodeReport | null): void {
@@ -149,11 +170,28 @@ export class ResourceReadinessTracker {
   }
 
   settle(config: ClusterConfig, now: Instant): readonly Effect[] {
-    if (this.#report === undefined) return [];
+    return this.#report === undefined ? [] : [...this.#beginSearch(), ...this.#verify(config, now)];
+  }
+
+  #beginSearch(): readonly Effect[] {
+    const { request, answered } = this.#searched;
+    const isCurrent = request === this.#ownRequest && answered === this.#peerRequests;
+    if (isCurrent || this.#search !== null) return [];
+    this.#search = { request: this.#ownRequest, answered: this.#peerRequests };
+    return [{ kind: "searchDisks" }];
+  }
+
+  finishSearch(): void {
+    this.#searched = this.#search ?? this.#searched;
+    this.#search = null;
+    this.#update({ searched: this.#searched.answered });
+  }
+
+  #verify(config: ClusterConfig, now: Instant): readonly Effect[] {
     if (config !== this.#config) {
       this.#config = config;
       this.#isDue = true;
-      if (this.#report.state === "current") this.#update({ state: "outdated" });
+      if (this.#report?.state === "current") this.#update({ state: "outdated" });
     }
     const isRequested = this.#isRequested;
     if (!(this.#isDue || isRequested) || this.#running !== null) return [];

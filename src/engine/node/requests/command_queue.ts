@@ -182,7 +182,7 @@ export class CommandQueue {
   #retryAt: Instant = NEVER;
   /** The guard judges one command at a time, so that it sees the effect of the previous one. */
   #trial: Trial | null = null;
-  /** The repetition of a postponed command awaits this one, because a new one would be late too. */
+  /** The repetition of a postponed command awaits this search, because a new one would be late too. */
   #unfinished: { readonly verification: ReadinessRequest; readonly until: Instant } | null = null;
 
   /**
@@ -194,7 +194,7 @@ export class CommandQueue {
     private readonly store: (command: Command, now: Instant) => string | null,
     private readonly judge: (
       command: Command,
-      verifying: readonly NodeName[],
+      searching: readonly NodeName[],
       now: Instant,
     ) => Generator<void, Verdict>,
   ) {}
@@ -259,7 +259,8 @@ export class CommandQueue {
     const verifying = verification === null ? [] : readiness.awaited(verification);
     const awaitsPeers = verifying.length > 0 || (needs.reports && this.#lacksReports());
     if (awaitsPeers && !lacksQuorum && now < instantAfter(arrived, PEER_DATA_WITHIN)) return [];
-    const verdict = lacksQuorum || isLate ? {} : this.#verdictOn(waiting, verifying, now);
+    const searching = verification === null ? [] : readiness.searching(verification);
+    const verdict = lacksQuorum || isLate ? {} : this.#verdictOn(waiting, searching, now);
     if (verdict === null) return [];
     this.#waiting.delete(waiting);
     if (this.#trial?.waiting === waiting) this.#trial = null;
@@ -275,7 +276,7 @@ export class CommandQueue {
       return [reply(command, `${self} ${why}; nothing was changed. ${remedy}`)];
     }
     const { problem, warning, waitsFor } = verdict;
-    if (waitsFor !== undefined && verification !== null && verifying.length > 0) {
+    if (waitsFor !== undefined && verification !== null && searching.length > 0) {
       this.#unfinished = { verification, until: instantAfter(now, REPEAT_WITHIN) };
     }
     if (problem !== undefined) return [{ ...verdict, kind: "reply", id: command.id, problem }];
@@ -289,7 +290,7 @@ export class CommandQueue {
   }
 
   /** Returns null while the guard is still planning, or a replica is catching up. */
-  #verdictOn(waiting: Waiting, verifying: readonly NodeName[], now: Instant): Verdict | null {
+  #verdictOn(waiting: Waiting, searching: readonly NodeName[], now: Instant): Verdict | null {
     const { command, command: { request }, arrived } = waiting;
     if (!isGuarded(request)) return {};
     const isLate = now >= instantAfter(arrived, JUDGE_WITHIN);
@@ -314,7 +315,7 @@ export class CommandQueue {
     }
     const trial = this.#trial ??= {
       waiting,
-      stages: this.judge(command, verifying, now),
+      stages: this.judge(command, searching, now),
       nextAt: now,
     };
     if (trial.waiting !== waiting) return null;
@@ -323,7 +324,7 @@ export class CommandQueue {
     if (verdict?.switchovers === undefined) return verdict;
     const catchUp = new CatchUp(this.parts.replicas, verdict.switchovers, arrived);
     trial.accepted = { verdict, catchUp };
-    return this.#verdictOn(waiting, verifying, now);
+    return this.#verdictOn(waiting, searching, now);
   }
 
   #write(

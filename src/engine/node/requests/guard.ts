@@ -101,8 +101,8 @@ export function advance(
 interface Scope {
   /** Limits the verdict to their services. */
   readonly units?: readonly Unit[];
-  /** The nodes whose readiness verification, and so the search for a disk's users, has not ended. */
-  readonly verifying?: readonly NodeName[];
+  /** The nodes whose search for the users of their disks has not ended. */
+  readonly searching?: readonly NodeName[];
 }
 
 /**
@@ -114,7 +114,7 @@ export function* judge(
   view: ActiveConfigWithRuntimeState,
   before: ClusterState,
   after: ClusterState,
-  { units = view.units, verifying = [] }: Scope,
+  { units = view.units, searching = [] }: Scope,
 ): Generator<void, Verdict> {
   const without = yield* outcomeOf(before);
   const outcome = yield* outcomeOf(after);
@@ -148,7 +148,7 @@ export function* judge(
     if ((service.promoted || check) && from && to) {
       switchovers.push({ unit: service.unit, from, to, check });
     }
-    const inUse = from && judgeUsers(service, from, before, verifying.includes(from), orForce);
+    const inUse = from && judgeUsers(service, from, before, searching.includes(from), orForce);
     if (inUse) return inUse;
     const flaw = from && to && successors.newFlawOf(service.unit, from, to);
     if (!flaw) continue;

@@ -276,6 +276,7 @@ export class Heartbeat3MemberEngine {
       case "hostObserved":
       case "readinessDue":
       case "readinessVerified":
+      case "disksSearched":
       case "sbd":
       case "watchdog":
       case "configKept":
