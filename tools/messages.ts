@@ -415,7 +415,7 @@ export const CONDITION_MESSAGES: Readonly<Record<ConditionCode, Explanation>> = 
   ],
   config_discarded: [
     ["Configuration change discarded"],
-    "Two partitions made [conflicting changes](../internals/rare-faults.md#two-nodes). Repeat the lost " +
+    "Two partitions made [conflicting changes](rare-faults.md#two-nodes). Repeat the lost " +
     "one.",
   ],
   two_node_peer_outdated: [

@@ -1,6 +1,6 @@
 /**
  * A standby stands in for a host that has gone silent: it serves that host's virtual IPs until the
- * host returns or the planner takes over. See "Stand-ins" in docs/internals/safety.md.
+ * host returns or the planner takes over. See "Stand-ins" in src/engine/safety.md.
  */
 import { getOrInsertComputed } from "../base/mod.ts";
 import type { ClusterConfig } from "./config/cluster.ts";

@@ -38,7 +38,7 @@ Deno.test("a harmless or broken mutation does not count as a detected bug", asyn
 });
 
 Deno.test("every rule of the safety argument has a planted bug", () => {
-  const sections = read("docs/internals/safety.md").split(/^#+ /m);
+  const sections = read("src/engine/safety.md").split(/^#+ /m);
   const rules = sections.filter((text) => /^(- )?(Code|Tests?): /m.test(text))
     .map((text) => text.slice(0, text.indexOf("\n")));
   // The simulator catches those of a configuration change, and the enumeration is no rule.

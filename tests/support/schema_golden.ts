@@ -8,7 +8,7 @@
  *
  * `--rewrite` records a change only if it is compatible: data from an older hb still matches the
  * schema, and an older hb can ignore the new fields. Any other change must raise the version in the
- * first line. See docs/internals/protocol-versions.md.
+ * first line. See src/protocol-versions.md.
  */
 import { assertEquals } from "@std/assert";
 import type { GenericSchema } from "valibot";

@@ -3,7 +3,7 @@
  * up to date. A node entry records that a node is known to be down, for example because it shut
  * down cleanly or was fenced.
  *
- * An outdated entry could make hb skip the fencing of a running node (docs/internals/safety.md,
+ * An outdated entry could make hb skip the fencing of a running node (src/engine/safety.md,
  * "Node entries"). hb uses a separate file because it can remove a file even if the disk has no
  * room for the state.
  */

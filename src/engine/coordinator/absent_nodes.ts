@@ -1,5 +1,5 @@
 /**
- * The nodes that are absent in this DC's epoch. See "Absence" in docs/internals/safety.md.
+ * The nodes that are absent in this DC's epoch. See "Absence" in src/engine/safety.md.
  *
  * An expired lease is not enough for a takeover, because a quorum may have acknowledged a lease
  * exemption that the DC has not received. The DC has an absent node's record once it has had

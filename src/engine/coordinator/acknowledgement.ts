@@ -1,7 +1,7 @@
 /**
  * Decides whether enough nodes have acknowledged a change. The same rules apply to commands, to
  * configuration changes, and to the list of resources that a node may keep running without a lease.
- * See docs/internals/safety.md, "Acknowledgement".
+ * See src/engine/safety.md, "Acknowledgement".
  */
 import { hasQuorum, type Membership } from "../membership/mod.ts";
 import {

@@ -41,7 +41,7 @@ import {
 /**
  * Tracks the last active node of each resource that runs on only one node. That is the node where
  * it was last seen running, or where the DC last started it. hb may assume that no other node runs
- * the resource, even one whose state is unknown. See "Stop evidence" in docs/internals/safety.md.
+ * the resource, even one whose state is unknown. See "Stop evidence" in src/engine/safety.md.
  */
 export class LastActiveNodeTracker {
   readonly #lastNodes = new Map<ResourceId, NodeName>();

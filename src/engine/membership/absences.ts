@@ -1,6 +1,6 @@
 /**
  * Decides when the DC may assume that an unreachable node has stopped its resources. See "Absence"
- * and "Lease arithmetic" in docs/internals/safety.md.
+ * and "Lease arithmetic" in src/engine/safety.md.
  *
  * A node runs resources only while a majority acknowledges its heartbeats (`majority.ts`). An
  * unreachable node C therefore loses quorum once voters with half of all votes receive nothing from

@@ -1,6 +1,6 @@
 /**
  * Verifies that a peer's messages come from a daemon that is running now, and are not replays. See
- * "Verified sender" in docs/internals/safety.md.
+ * "Verified sender" in src/engine/safety.md.
  *
  * A signature is not enough, because a replayed message also has a valid signature. A peer's new
  * daemon (generation) is *verified* once it has proved that it is running, in one of three ways:

@@ -10,7 +10,7 @@
  * acknowledgement grants that peer a lease, measured from when the peer sent the message
  * (`echoedSentAt`). A node needs leases from a majority (`hasQuorumLease`). Without them, it stops
  * its resources before other nodes can declare it dead. The DC relies on this rule in
- * `Absences`. See `docs/internals/safety.md`.
+ * `Absences`. See `src/engine/safety.md`.
  *
  * A two-node cluster has no majority after it loses a node. `IsolationDetector` and
  * `UnverifiedPeerTakeoverDelay` handle the case in which one of the two nodes receives no packets.

@@ -8,7 +8,7 @@
  *
  * The proxy lists the absent nodes in its heartbeats. A peer counts their votes only until the
  * lease from such a heartbeat expires. The override is not stored as a runtime setting. See
- * docs/internals/safety.md.
+ * src/engine/safety.md.
  */
 import {
   type Event,

@@ -2,7 +2,7 @@
  * Tracks this node's phase: starting, ready, shutting down, or "releasing". A releasing node stops
  * its resources on its own, without instructions from a DC.
  *
- * Invariants (see "Lease" in docs/internals/safety.md):
+ * Invariants (see "Lease" in src/engine/safety.md):
  * - A node that loses its lease stops its resources. The exceptions are in `left_running.ts`,
  *   and in `lease_exemption.ts`, such as unmanaged ones. `hang_recovery.ts` can delay the stop.
  * - A releasing node is not the DC and starts no resource.

@@ -28,7 +28,7 @@
  * - After each step, `deadline()` is later than the time of the step.
  * - The driver never reuses `init.generation`. It makes epochs unique without a disk write.
  *
- * `docs/internals/safety.md` explains how the engine prevents split brain.
+ * `src/engine/safety.md` explains how the engine prevents split brain.
  */
 export { VIRTUAL_IP_PING_INTERVAL } from "./safeguards/address_hold.ts";
 export * from "./effect.ts";

@@ -433,7 +433,7 @@ export class Node {
 
   /**
    * Takes a new generation number, because a cloned VM or a restored snapshot of this host has used
-   * the current one. See "Unique identity" in docs/internals/safety.md.
+   * the current one. See "Unique identity" in src/engine/safety.md.
    */
   #restartAsNewGeneration(now: Instant): void {
     this.#beginGeneration(null, now);

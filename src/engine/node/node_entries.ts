@@ -14,7 +14,7 @@
  *   (`wouldNoticeIfAbsentNodeReturned`).
  *
  * When a peer rejoins, the records on disk become false. The peer therefore gets no resources until
- * enough nodes have saved the correction (`resources/rejoining.ts`). docs/internals/safety.md
+ * enough nodes have saved the correction (`resources/rejoining.ts`). src/engine/safety.md
  * explains why this is safe.
  */
 import type { Leadership, PeerReportStore } from "../coordinator/mod.ts";

@@ -121,7 +121,7 @@ function contactWith(
 /**
  * A report is current if no other DC can have changed the peer's resources since: a member wrote it
  * in this epoch, or the peer follows no DC and has written no later one. See "Current reports" in
- * docs/internals/safety.md.
+ * src/engine/safety.md.
  */
 function hasCurrentReport(
   name: NodeName,

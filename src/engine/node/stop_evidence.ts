@@ -1,6 +1,6 @@
 /**
  * Decides whether a peer's resources have stopped. This is the table "Stop evidence" in
- * docs/internals/safety.md. `peer_facts.ts` collects the facts.
+ * src/engine/safety.md. `peer_facts.ts` collects the facts.
  *
  * Missing heartbeats prove nothing, because the peer may be running behind a network partition.
  * Invariant: a peer is `gone` only with evidence, and without evidence it may run any resource.

@@ -4,7 +4,7 @@
  * For `hb apply`, `ConfigTransactions` distributes the new cluster.toml, and each node installs and
  * reloads it. `ConfigActivationStateMachine` then decides when it becomes the `ActiveConfig`.
  *
- * Changes that affect quorum use joint consensus; `docs/internals/safety.md` has the argument.
+ * Changes that affect quorum use joint consensus; `src/engine/safety.md` has the argument.
  */
 export { type ActiveConfig, type ActiveConfigWithRuntimeState } from "./active_config.ts";
 export {

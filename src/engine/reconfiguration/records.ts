@@ -1,6 +1,6 @@
 /**
  * Defines the replicated values with which the nodes agree on a change to cluster.toml. See
- * docs/internals/configuration-protocol.md.
+ * src/engine/reconfiguration/README.md.
  */
 import * as v from "valibot";
 import { decryptConfigText, digestOfEncryptedText, encryptConfigText } from "../../config/mod.ts";

@@ -1,5 +1,5 @@
 /**
- * Decides what runs where, and the steps that lead there. docs/internals/scheduler.md explains the
+ * Decides what runs where, and the steps that lead there. src/engine/scheduler/README.md explains the
  * design.
  *
  * The files of this folder solve a `Problem`. `planner/` states the problem of a running cluster,

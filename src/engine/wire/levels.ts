@@ -2,7 +2,7 @@
  * Negotiates the protocol version (level). Each node lists the versions that it supports in its
  * heartbeats. It sends messages in the highest version that all nodes are known to support.
  *
- * docs/internals/protocol-versions.md lists the changes that need a new level.
+ * src/protocol-versions.md lists the changes that need a new level.
  */
 import * as v from "valibot";
 import {

@@ -25,7 +25,7 @@
  * - A duplicate that arrives on another link only shows that the link works.
  *
  * Messages are JSON because the traffic is low and packet captures stay readable.
- * `docs/internals/protocol-versions.md` has the rules for changing them.
+ * `src/protocol-versions.md` has the rules for changing them.
  */
 export type { DatagramEnvelope, DatagramRejectionReason } from "./envelope.ts";
 export {

@@ -1,6 +1,6 @@
 /**
  * The safety rules that a configuration turns on. No majority of two nodes survives a failure, so
- * most rules differ for them. See "Two nodes" in docs/internals/safety.md.
+ * most rules differ for them. See "Two nodes" in src/engine/safety.md.
  */
 import { isFencingEnabled } from "../fencing.ts";
 import { type ClusterConfig, mustStopWithoutQuorum } from "./cluster.ts";

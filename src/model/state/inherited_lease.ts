@@ -1,6 +1,6 @@
 /**
  * The lease that a daemon saves for its next run, for use after a restart of the daemon but not
- * after a reboot. See docs/internals/safety.md, "Lease inheritance".
+ * after a reboot. See src/engine/safety.md, "Lease inheritance".
  */
 import * as v from "valibot";
 import type { NodeName } from "../names.ts";

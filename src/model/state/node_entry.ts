@@ -1,6 +1,6 @@
 /**
  * The saved record of one peer: the generation of its last known daemon, and whether that daemon
- * shut down or was fenced. See docs/internals/safety.md, "Node entries".
+ * shut down or was fenced. See src/engine/safety.md, "Node entries".
  */
 import * as v from "valibot";
 import { GENERATION_SCHEMA, type Infer } from "../schema.ts";

@@ -11,10 +11,10 @@ import { readSources } from "../sources.ts";
 const DOCUMENTS: readonly string[] = [
   "CONTRIBUTING.md",
   "src/README.md",
-  "docs/internals/safety.md",
-  "docs/internals/protocol-versions.md",
-  "docs/internals/configuration-protocol.md",
-  "docs/internals/dependencies.md",
+  "src/engine/safety.md",
+  "src/protocol-versions.md",
+  "src/engine/reconfiguration/README.md",
+  "src/dependencies.md",
 ];
 
 /**
@@ -77,7 +77,7 @@ Deno.test("the deno tasks and simulator workloads named in the developer documen
 });
 
 Deno.test("dependencies.md names every imported package and the fallback Deno version", () => {
-  const page = textOf("docs/internals/dependencies.md");
+  const page = textOf("src/dependencies.md");
   const packages = captures(Object.keys(imports).join("\n"), /^((?:@[\w-]+\/)?[\w-]+)/gm);
   assertEquals(packages.filter((name) => !page.includes(`| \`${name}\``)), []);
   assert(page.includes(`Deno ${FALLBACK_DENO_VERSION}`));

@@ -10,7 +10,7 @@ const PAGES = [
   "README.md",
   "CHANGELOG.md",
   "CONTRIBUTING.md",
-  "src/README.md",
+  ...filesIn("src", /\.md$/),
   "tests/README.md",
   "tests/bench/README.md",
   "tests/system/services/README.md",

@@ -1,5 +1,5 @@
 /**
- * Tests the lease timing of docs/internals/safety.md. D is deadtime, L = ¾ D is the lease, and ε is
+ * Tests the lease timing of src/engine/safety.md. D is deadtime, L = ¾ D is the lease, and ε is
  * the largest relative clock drift. Suppose that a node sends its last message at time 0.
  *
  * - Its peers declare it dead no earlier than D / (1 + ε).

@@ -1,4 +1,4 @@
-/** A planted bug for each rule of docs/internals/safety.md, with the small test that catches it. */
+/** A planted bug for each rule of src/engine/safety.md, with the small test that catches it. */
 import type { Regression } from "./regression.ts";
 
 export interface RuleBug extends Regression {

@@ -2,7 +2,7 @@
  * On the DC, sends resource and fencing actions to the nodes. On every node, executes the actions
  * that it receives.
  *
- * Invariant ("Obedience" in docs/internals/safety.md): a node executes actions only from its
+ * Invariant ("Obedience" in src/engine/safety.md): a node executes actions only from its
  * current DC and epoch. It rejects actions that were sent before it last lost its lease.
  */
 import {

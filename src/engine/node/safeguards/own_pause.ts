@@ -1,6 +1,6 @@
 /**
  * Detects pauses of this daemon's process. A paused node neither sends nor receives, so its peers
- * may have declared it dead. See docs/internals/safety.md, "Pauses and daemon failures".
+ * may have declared it dead. See src/engine/safety.md, "Pauses and daemon failures".
  */
 import { LEASE_FRACTION, type Membership } from "../../membership/mod.ts";
 import {

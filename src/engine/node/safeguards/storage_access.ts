@@ -4,7 +4,7 @@
  *
  * Storage fencing leaves the node running. The node stops its resources and continues under a new
  * generation number, as if its daemon had restarted. The confirmation of the fencing refers only to
- * the old generation, so it remains true after the node rejoins. See docs/internals/safety.md,
+ * the old generation, so it remains true after the node rejoins. See src/engine/safety.md,
  * "Unfencing".
  */
 import type { ReasonNotToUnfence } from "../../fencing/mod.ts";

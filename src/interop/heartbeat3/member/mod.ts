@@ -8,7 +8,7 @@
  *
  * `Heartbeat3MemberEngine` replaces hb's native engine. It has the same inputs, effects and
  * snapshot, so the daemon is unchanged. It uses none of hb's quorum or lease logic and gives only
- * Heartbeat's weaker guarantees. See `docs/internals/protocol-versions.md`.
+ * Heartbeat's weaker guarantees. See `src/protocol-versions.md`.
  *
  * Invariants
  * - The module is pure: no clock, no I/O.

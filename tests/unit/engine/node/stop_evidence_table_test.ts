@@ -1,4 +1,4 @@
-/** Checks "Stop evidence" and "Two nodes" of docs/internals/safety.md for every combination. */
+/** Checks "Stop evidence" and "Two nodes" of src/engine/safety.md for every combination. */
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import {
