@@ -10,7 +10,9 @@ import { readSources } from "../sources.ts";
 
 const DOCUMENTS: readonly string[] = [
   "CONTRIBUTING.md",
+  "tests/README.md",
   "src/README.md",
+  "src/extending.md",
   "src/engine/safety.md",
   "src/protocol-versions.md",
   "src/engine/reconfiguration/README.md",
@@ -62,7 +64,8 @@ Deno.test("the paths in the module headers exist", () => {
 Deno.test("src/README.md lists every module after the modules that it imports", () => {
   const listed = captures(textOf("src/README.md"), /^\| `([\w/]+)` +\|/gm);
   const rank = (path: string): number => listed.indexOf(moduleOf(path));
-  const misplaced = files.filter(({ path, imports }) =>
+  const code = files.filter(({ path }) => !path.endsWith(".md"));
+  const misplaced = code.filter(({ path, imports }) =>
     /^src\/\w+\//.test(path) && (rank(path) < 0 || imports.some((to) => rank(to) > rank(path)))
   );
   assertEquals(misplaced.map(({ path }) => path), []);
