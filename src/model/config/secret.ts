@@ -50,6 +50,28 @@ export function findSecretsInParams(
  */
 const OPTION = /(?<![\w-])(?:([\w-]+)=|(?=[\w-]*?--[\w-])([\w-]+)\s+)("[^"]*"|'[^']*'|[^\s,;&]+)/g;
 
+/** A short option has no name to judge by, so only the program tells that it takes a password. */
+const PASSWORD_OPTIONS: readonly (readonly [RegExp, RegExp])[] = [
+  ["(?:mysql|mariadb)-?(?:admin|dump|check|show)?", "-p"],
+  ["(?:redis|valkey)-cli", "-a\\s*"],
+  ["ipmitool", "-P\\s*"],
+  ["sshpass", "-p\\s*"],
+  ["ldap(?:search|whoami)", "-w\\s*"],
+  ["curl", "(?:-u|--user)\\s+[^\\s:]*:"],
+].map(([program, option]) => [
+  new RegExp(`\\b${program}(\\s(?:"[^"]*"|'[^']*'|[^|;&\\n])*)`, "g"),
+  new RegExp(`\\s${option}(?:"([^"]*)"|'([^']*)'|([^\\s"']+))`),
+]);
+
+const shortOptionPasswordsIn = (text: string): readonly string[] =>
+  PASSWORD_OPTIONS.flatMap(([command, option]) =>
+    [...text.matchAll(command)].flatMap(([, words = ""]) => {
+      const [, double, single, bare] = option.exec(words) ?? [];
+      const expanded = double ?? bare;
+      return single ?? (expanded === undefined || expanded.startsWith("$") ? [] : expanded);
+    })
+  );
+
 /**
  * Finds secrets embedded in a value: `//user:SECRET@host`, mount options such as `password=SECRET`,
  * and `--password SECRET`.
@@ -63,7 +85,7 @@ function secretsWithin(value: string): readonly string[] {
       (/^(\w+_)?pwd$/i.test(name ?? "") && secret[0] !== "/")
     )
     .map(([, , , secret = ""]) => secret.replace(/^(["'])(.*)\1$/, "$2"));
-  return [...inUrls, ...options];
+  return [...inUrls, ...options, ...shortOptionPasswordsIn(value)];
 }
 
 /**

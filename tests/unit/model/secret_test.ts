@@ -96,3 +96,27 @@ Deno.test("a URL's password may contain @, and a connection string may name it P
     ] as const
   ) assertEquals(redacted(value, { options: value }), shown);
 });
+
+Deno.test("a well-known client's short password option holds a secret", () => {
+  const found = (command: string) => findSecretsInParams({ command });
+  for (
+    const command of [
+      "/usr/bin/mysqladmin -u monitor -ps3cret ping",
+      "sh -c mariadb-admin -p's3cret' ping | grep -q alive",
+      "redis-cli -p 6379 -a s3cret ping",
+      "ipmitool -p 623 -U admin -P s3cret chassis status",
+      "sshpass -p s3cret ssh -p 2222 pdu",
+      "ldapsearch -x -w s3cret -b dc=example",
+      "curl -fsS -u 'monitor:s3cret' http://localhost/",
+    ]
+  ) assertEquals(found(command), ["s3cret"], command);
+  for (
+    const command of [
+      "mysql -p shop",
+      'mysql -P3306 -p"$PASSWORD" shop',
+      "systemctl is-active mariadb && ps -p1234",
+      "redis-cli -p 6379 ping; ls -a /var/lib",
+      "curl -u monitor http://localhost:8080/",
+    ]
+  ) assertEquals(found(command), [], command);
+});
