@@ -26,18 +26,14 @@ option_of() {
   tr '\0' '\n' <"$(main_process "$1")/cmdline" | sed -n -e "s/^$2=//p" -e "/^$2\$/{n;p;}"
 }
 
-# A daemon of version 0.1.0 does not check that the new executable accepts its configuration, and
-# does not report the result of a reload, so this function does both.
+# The daemon itself refuses only an error, so that an administrator's reload accepts a lost failover.
 reload_daemon() {
   if is_current "$1"; then return 0; fi
   config=$(option_of "$1" --config)
   node=$(option_of "$1" --node)
   # rpm 4.20 can run this script without the host's network interfaces.
-  if ! report=$(nsenter --net="$(main_process "$1")/ns/net" \
-    /usr/bin/hb check ${node:+--node "$node"} ${config:+"$config"} 2>&1); then
-    printf '%s\n' "$report" >&2
-    return 1
-  fi
+  nsenter --net="$(main_process "$1")/ns/net" \
+    /usr/bin/hb check --against running ${node:+--node "$node"} ${config:+"$config"} || return 1
   systemctl reload "$1" || return 1
   for _ in $(seq 150); do
     if is_current "$1"; then
@@ -70,7 +66,7 @@ after_install() {
   reload_units
   for unit in $(daemons); do
     reload_daemon "$unit" ||
-      echo "warning: Reload failed: $unit is not running the new executable. See the errors above" \
+      echo "warning: Reload failed: $unit is not running the new executable. See the report above" \
         "and journalctl -u $unit, then run: systemctl reload $unit" >&2
   done
 }

@@ -35,6 +35,7 @@ import {
 import { type CommandFailure, fetchDaemonStatus, printCommandFailure } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
 import type { CliIo } from "../io.ts";
+import { describeUpgradeLosses } from "./upgrade.ts";
 
 export const AGAINST_ACTIVE_CONFIG_OPTION_VALUE = "running";
 
@@ -63,7 +64,16 @@ export async function checkConfigChangeSafety(
 ): Promise<ExitCode> {
   const other = await readBaseline(against, given, io, known);
   if (!other.ok) return printCommandFailure(other.problem, io);
-  const { name, config: before, document } = other.value;
+  return compareWith(other.value, config, io, withoutQuorum);
+}
+
+function compareWith(
+  baseline: Baseline,
+  config: ClusterConfig,
+  io: CliIo,
+  withoutQuorum: boolean,
+): ExitCode {
+  const { name, config: before, document } = baseline;
   const difference = diffConfigs(before, config);
   const notStopped = difference.removed.filter((node) => !isStopped(node, document));
   const needsOrder = orderLines(difference.problem, withoutQuorum ? [] : notStopped);
@@ -90,12 +100,12 @@ export async function checkConfigChangeSafety(
       document === null
         ? "Resource actions, assuming that all nodes are online and healthy:"
         : "Resource actions, based on the current cluster state:",
-      resourceLines(other.value, config, difference, io.wallClock()),
+      resourceLines(baseline, config, difference, io.wallClock()),
     ],
     ["Weaker guarantees:", difference.weaker.flatMap(weakerLines)],
     ["NOT safe to apply with a reload alone:", needsOrder],
   ];
-  const same = against === AGAINST_ACTIVE_CONFIG_OPTION_VALUE
+  const same = document !== null
     ? "All active settings keep their values; only comments or formatting can differ."
     : `No difference from ${name}.`;
   const filled = sections.filter(([, lines]) => lines.length > 0);
@@ -104,6 +114,22 @@ export async function checkConfigChangeSafety(
     ...filled.flatMap(([title, lines]) => [`  ${title}`, ...lines.map((line) => `    ${line}`)]),
   ]);
   return needsOrder.length === 0 ? ExitCode.done : ExitCode.otherOrder;
+}
+
+/** Like `checkConfigChangeSafety`, but this executable may be newer than the daemon. */
+export async function checkReloadSafety(
+  config: ClusterConfig,
+  against: string,
+  given: ParsedArgs,
+  io: CliIo,
+): Promise<ExitCode> {
+  const other = await readBaseline(against, given, io, undefined);
+  if (!other.ok) return printCommandFailure(other.problem, io);
+  const { config: active, document } = other.value;
+  const compared = compareWith(other.value, config, io, false);
+  const losses = document === null ? [] : describeUpgradeLosses(document, active, config);
+  losses.forEach((line) => io.print(line));
+  return losses.length === 0 ? compared : ExitCode.otherOrder;
 }
 
 async function readBaseline(

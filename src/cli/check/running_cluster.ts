@@ -30,7 +30,7 @@ const releasesOf = ({ snapshot, version }: StatusDocument): readonly NodeRelease
   snapshot.nodes.map(({ name, hb }) => ({ name, hb: name === snapshot.node ? { version } : hb }));
 
 /** The daemon of `hb@NAME` names only its file when it runs `hb check`. */
-function withInstanceSocket(given: ParsedArgs, file: string, io: CliIo): ParsedArgs {
+export function withInstanceSocket(given: ParsedArgs, file: string, io: CliIo): ParsedArgs {
   const name = /^\/etc\/hb\/([^/]+)\.toml$/.exec(file)?.[1];
   const socket = `/run/hb-${name}/hb.sock`;
   return name === undefined || io.environment("HB_SOCKET") || !io.hostFacts(file).fileExists(socket)

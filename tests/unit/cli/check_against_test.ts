@@ -245,3 +245,34 @@ Deno.test("hb check --against lists an added or removed resource even if its tar
   assertStringIncludes((await check(toml(), toml({ more }))).compared, "resource spare is added");
   assertStringIncludes((await check(toml({ more }), toml())).compared, "resource spare is removed");
 });
+
+Deno.test("an upgrade that ends a failover or a protection needs other steps first", async () => {
+  const daemon = (prediction: object) =>
+    running({
+      ...statusDocumentOf(),
+      failover: { units: [{ unit: "web", from: "n1", obstacles: [], ...prediction }] },
+    } as unknown as StatusDocument);
+  const moves = daemon({ to: "n2", state: "ready" });
+  const waits = daemon({ to: null, state: "impossible", needsConfirmation: true });
+  const [web, app] = [toml(), toml({ members: ["vip", "ledger"] })];
+  const accepted = toml({ members: ["vip", "ledger"], nginx: "overlap = true" });
+  for (
+    const [before, after, scene, loss] of [
+      [app, app, moves, "failover"],
+      [web, web, waits, "protection"],
+      [app, accepted, moves, undefined],
+      [app, app, waits, undefined],
+      [web, web, moves, undefined],
+      // The edit causes these, and the comparison of the guarantees reports them.
+      [accepted, app, moves, undefined],
+      [app, accepted, waits, undefined],
+    ] as const
+  ) {
+    const { code, text } = await check(before, after, scene);
+    assertEquals(
+      [code, /Upgrade ends a (\w+): .*web/.exec(text)?.[1]],
+      [loss ? 75 : 0, loss],
+      text,
+    );
+  }
+});

@@ -78,12 +78,9 @@
   register: hb_validation
   changed_when: false
 
-# The list of split-brain risks is the same in every run, so only its first line is shown.
 - name: Show the warnings and the effect of the change
   ansible.builtin.debug:
-    msg: >-
-      {{ hb_validation.stdout_lines | reject('match', '  - |Recommended:|Add --verbose') |
-      map('replace', 'A resource may run on two nodes if:', 'On a node, run: hb check') | list }}
+    msg: "{{ hb_validation.stdout_lines }}"
 
 - name: Record that this host accepts the files
   ansible.builtin.set_fact:
