@@ -66,4 +66,8 @@ for (const [suite, jobs] of Map.groupBy(missing, ({ suite }) => suite)) {
 console.log(`${all.length - missing.length} of ${all.length} jobs have passed on this source`);
 if (missing.length > 0 || ledger.executable === null) Deno.exit(1);
 recordTested(ledger.executable);
+await Deno.writeTextFile(
+  `${ROOT}/dist/hb.jobs.tsv`,
+  all.map((job) => `${ledger.secondsOf(job)}\t${job.name}\n`).join(""),
+);
 console.log(`The tested dist/hb has the SHA-256 ${ledger.executable}; see ${TESTED}`);

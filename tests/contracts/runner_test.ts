@@ -183,3 +183,20 @@ Deno.test("a job depends on the product, and on the test code and pages that it 
     ["tests/system/a_test.ts", "tests/system/child.ts", "tests/system/other.ts"],
   );
 });
+
+Deno.test("a simulation depends on the source that it imports, and a suite on the source it names", () => {
+  const texts: Readonly<Record<string, string>> = {
+    "tests/sim/long/a_test.ts": 'import "../../../src/engine/mod.ts";',
+    "src/engine/mod.ts": 'export * from "./page.tsx";',
+    "src/engine/page.tsx": 'import "../model/deep.ts";',
+    "src/model/deep.ts": "",
+    "src/daemon/any.ts": "",
+  };
+  const namedBy = (path: string) =>
+    pathsNamedBy(path, new TextEncoder().encode(texts[path]), Object.keys(texts));
+  const sourcesOf = (test: string, sources?: RegExp) =>
+    Object.keys(texts).slice(1).filter(inputFilterOf([test], namedBy, sources));
+  assertEquals(sourcesOf("tests/sim/long/a_test.ts"), Object.keys(texts).slice(1, 4));
+  assertEquals(sourcesOf("tests/system/a_test.ts"), Object.keys(texts).slice(1));
+  assertEquals(sourcesOf("tests/system/a_test.ts", /daemon/), ["src/daemon/any.ts"]);
+});

@@ -1,17 +1,20 @@
 /**
  * Selects the files of the checkout on which a job's result can depend. Those are all files, except
- * the test code, the table of suites and the pages that the job cannot reach. A test reaches a file
- * by naming its path, in an import or in any other string.
+ * the test code, the table of suites and the pages that the job cannot reach. A simulation runs no
+ * executable, so that also holds for its source files. A test reaches a file by naming its path, in
+ * an import or in any other string.
  */
 import { dirname, join } from "node:path";
 
 /** Other tests may list a directory. */
 const NAMES_ITS_FILES = /^tests\/(system|sim\/long|unit\/engine)\//;
+const SIMULATION = /^tests\/(sim\/long|unit\/engine)\//;
+const SOURCE = /^src\/.*\.tsx?$/;
 /** A pass records its own suite, so a change of another one in the table does not affect it. */
-const OPTIONAL = /^(tests\/.*\.ts|tools\/test\/suites\.ts|docs\/.*\.md|[A-Z]+\.md)$/;
+const OPTIONAL = /^(tests\/.*\.ts|tools\/test\/suites\.ts|(docs|src|tests)\/.*\.md|[A-Z]+\.md)$/;
 /** The import map and the runner load these for any job. */
 const IMPLICIT: readonly string[] = ["tests/support/seed.ts", "tools/test/variants.ts"];
-const PATH = /(?<=["'`]|\}\/?)[\w.][\w./-]*\.(ts|md)(?=["'`])/g;
+const PATH = /(?<=["'`]|\}\/?)[\w.][\w./-]*\.(tsx?|md)(?=["'`])/g;
 /** The fixed start of a path that is built from parts. */
 const PREFIX = /(?<=`)(tests|docs)\/[\w/-]*(?=\$\{)/g;
 
@@ -21,7 +24,7 @@ export function pathsNamedBy(
   content: Uint8Array,
   all: readonly string[],
 ): readonly string[] {
-  if (!/^(tests|tools)\/.*\.ts$/.test(path)) return [];
+  if (!/\.tsx?$/.test(path)) return [];
   const text = new TextDecoder().decode(content);
   return [
     ...(text.match(PATH) ?? []).flatMap((name) => [name, join(dirname(path), name)]),
@@ -32,11 +35,16 @@ export function pathsNamedBy(
 export function inputFilterOf(
   tests: readonly string[],
   namedBy: (path: string) => readonly string[],
+  sources?: RegExp,
 ): (path: string) => boolean {
   const reached = new Set([...tests, ...IMPLICIT]);
   for (const path of reached) namedBy(path).forEach((one) => reached.add(one));
   const optional = tests.every((path) => NAMES_ITS_FILES.test(path))
     ? OPTIONAL
     : /^tests\/system\/.*\.ts$/;
-  return (path) => reached.has(path) || !optional.test(path);
+  const isSimulation = tests.every((path) => SIMULATION.test(path));
+  return (path) =>
+    SOURCE.test(path)
+      ? sources?.test(path) ?? (!isSimulation || reached.has(path))
+      : reached.has(path) || !optional.test(path);
 }

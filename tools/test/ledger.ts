@@ -1,8 +1,7 @@
 /**
  * The passes that the release gate accepts, whether CI or the gate ran the job. A pass counts only
  * for what it tested: the job's input files, the executable's runtime, and the settings that change
- * a run. A change to the product therefore repeats every job, and the repair of a test only those
- * that use it.
+ * a run. `inputs.ts` decides which jobs an edit repeats.
  */
 import { existsSync, rmSync } from "node:fs";
 import { buildDigest, digestOf, listFiles } from "../checkout.ts";
@@ -56,6 +55,11 @@ export class Ledger {
     return existsSync(this.#recordOf(job));
   }
 
+  /** The wall time of the job's pass. */
+  secondsOf(job: Job): number {
+    return Number(Deno.readTextFileSync(this.#recordOf(job)).split("\t")[1]);
+  }
+
   /**
    * Records the job if it ran tests, all of them passed, and its source has not changed meanwhile.
    * A failure withdraws an earlier pass.
@@ -74,7 +78,7 @@ export class Ledger {
   }
 
   #recordOf({ suite, files, part }: Job, source: Source = this.#source): string {
-    const isInput = inputFilterOf(files, (path) => source.get(path)?.named ?? []);
+    const isInput = inputFilterOf(files, (path) => source.get(path)?.named ?? [], suite.sources);
     const inputs = [...source].flatMap(([path, { digest }]) => isInput(path) ? [path, digest] : []);
     const settings = Object.entries(Deno.env.toObject()).filter(([name]) => SETTINGS.test(name))
       .sort();

@@ -1,6 +1,6 @@
 /**
  * The table of all tests. A test file belongs to the suite with the most specific entry for it.
- * CONTRIBUTING.md gives the budget of each tier.
+ * tests/README.md gives the budget of each tier.
  *
  * Jobs start in the order of the suites and their entries, so slow ones are listed first.
  */
@@ -35,6 +35,8 @@ export interface Suite {
   /** Limits the suite to the tests whose names contain one of these texts. */
   readonly only?: readonly string[];
   readonly variant?: Variant;
+  /** An edit of any other source file keeps the suite's passes. */
+  readonly sources?: RegExp;
   /** A pass counts only for the same dist/hb, so the gate has run the file that it records. */
   readonly testsBytes?: true;
 }
@@ -56,6 +58,8 @@ const HOSTS = { ...DATABASES, cores: 0.6 } as const;
 const WEB_YEAR = { ...HOSTS, cores: 0.3 } as const;
 const UPGRADES = { ...HOSTS, needs: [...HOSTS.needs, "git history"] } as const;
 const OTHER_ROOT = { ...HOSTS, packages: `${PACKAGES} mmdebstrap` } as const;
+/** The code that meets the processor, the C library and the runtime. */
+const SYSTEM_CODE = /^src\/(base|host|daemon)\//;
 const VMS = {
   ...HOSTS,
   cores: "all",
@@ -288,7 +292,7 @@ export const SUITES: readonly Suite[] = [
     files: [
       ...below(
         "system/e2e",
-        `drain upgrade demo chaos keepalived_differential concurrent_changes build build_self
+        `drain upgrade demo chaos concurrent_changes build build_self
         drbd_handlers status_commands media arbiter drill_and_why routed_networks drbd`,
       ),
       "system/browser",
@@ -313,15 +317,15 @@ export const SUITES: readonly Suite[] = [
   {
     name: "keepalived",
     tier: "release",
-    repeats: ["long-e2e"],
     files: ["system/e2e/keepalived_differential"],
-    args: ["--slow", "--seeds=1-2"],
+    args: ["--slow"],
     ...NAMESPACES,
   },
   {
     name: "old-glibc",
     tier: "release",
     files: ["system/e2e/old_glibc"],
+    sources: SYSTEM_CODE,
     ...NAMESPACES,
     needs: ["dist/hb", "micromamba"],
   },
@@ -329,6 +333,7 @@ export const SUITES: readonly Suite[] = [
     name: "aarch64",
     tier: "release",
     files: ["system/aarch64"],
+    sources: SYSTEM_CODE,
     ...NAMESPACES,
     // Beside another job, the emulated daemon misses its limit of 1 s for reading a PID file.
     cores: "all",
