@@ -4,7 +4,7 @@
  * A check is an ordinary client, so it also fails if the service is only full or its backend is
  * slow. A restart then cuts the clients that were being served. Therefore, the more a reaction
  * destroys, the more evidence it needs. The DC may do less: it compares the nodes
- * (`check_comparison.ts`). docs/operate/health-checks.md has the same table.
+ * (`check_comparison.ts`). docs/operate/health-checks.md has a summary.
  */
 import {
   CHECK_REACTIONS,
