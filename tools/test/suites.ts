@@ -91,7 +91,7 @@ export const SUITES: readonly Suite[] = [
       "support",
       ...below("system/upgrade", "behaviour/differences saved_files/readers"),
       ...below("system", "no_worse/turns web_year/sequence"),
-      ...below("unit/engine/node", "failover guard maintenance_failures replica_election"),
+      "unit/engine/node/guard",
     ],
     cores: 1,
     batch: 35,
@@ -111,8 +111,7 @@ export const SUITES: readonly Suite[] = [
     tier: "ci",
     files: [
       "sim/long",
-      "sim/operations_sample",
-      "sim/stand_in",
+      ...below("sim", "faults_sample operations_sample stale_failures stand_in"),
       "unit/engine/node",
       "unit/daemon/condition_watcher",
       "unit/daemon/scanner",
@@ -122,6 +121,23 @@ export const SUITES: readonly Suite[] = [
     cores: "spare",
     batch: 12,
     packages: "curl",
+  },
+  {
+    name: "slow-unit",
+    tier: "ci",
+    files: below(
+      "unit",
+      `daemon/incident_watcher views/status/failed_services daemon/webhook host/unit_storage
+      cli/busy_disk daemon/file_scan cli/check_trials interop/tools/pcs daemon/permit_rule
+      cli/growth views/status/suspension daemon/mariadb_status daemon/run_agent
+      cli/known_outcome daemon/fuzz interop/heartbeat3/member/member daemon/large_input
+      config/bounds views/status/untrusted_text cli/redaction cli/pcs_cluster config/print
+      interop/convert/pacemaker/plans files/file_listing host/hangup daemon/exec_problem
+      cli/deploy_model daemon/guard cli/setup_services config/difference config/fuzz
+      host/core_dumps cli/setup_data daemon/run_fence`,
+    ),
+    cores: 1,
+    batch: 12,
   },
   {
     name: "past-bugs",
@@ -371,7 +387,7 @@ export const SUITES: readonly Suite[] = [
   {
     name: "fallback",
     tier: "release",
-    repeats: ["unit", "integration"],
+    repeats: ["unit", "slow-unit", "integration"],
     files: [
       ...["system/daemon", "sim/scenarios", "contracts/v8_flags"],
       ...below(
