@@ -33,7 +33,7 @@ reload_daemon() {
   node=$(option_of "$1" --node)
   # rpm 4.20 can run this script without the host's network interfaces.
   nsenter --net="$(main_process "$1")/ns/net" \
-    /usr/bin/hb check --against running ${node:+--node "$node"} ${config:+"$config"} || return 1
+    /usr/bin/hb check --against running ${node:+--node "$node"} ${config:+"$config"} || return
   systemctl reload "$1" || return 1
   for _ in $(seq 150); do
     if is_current "$1"; then
@@ -65,9 +65,11 @@ after_install() {
   prepare_host
   reload_units
   for unit in $(daemons); do
-    reload_daemon "$unit" ||
-      echo "warning: Reload failed: $unit is not running the new executable. See the report above" \
-        "and journalctl -u $unit, then run: systemctl reload $unit" >&2
+    reload_daemon "$unit" || case $? in
+      75) echo "warning: Upgrade postponed: $unit keeps the old executable. Follow the report above" >&2 ;;
+      *) echo "warning: Reload failed: $unit is not running the new executable. See the report above" \
+        "and journalctl -u $unit, then run: systemctl reload $unit" >&2 ;;
+    esac
   done
 }
 

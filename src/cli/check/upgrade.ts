@@ -5,7 +5,8 @@
  * Only a loss under both the active configuration and the checked one counts. The former shows that
  * the release causes it, and the latter lets an edit prevent it.
  */
-import type { UnitFailoverPrediction } from "../../engine/failover/mod.ts";
+import { type Guarantee, guaranteesOf } from "../../config/mod.ts";
+import { isMissingProof } from "../../engine/failover/mod.ts";
 import {
   type ClusterConfig,
   resourcesNeedingProof,
@@ -16,45 +17,56 @@ import {
 import type { StatusDocument } from "../../views/status/mod.ts";
 
 export function describeUpgradeLosses(
-  { failover }: StatusDocument,
+  status: StatusDocument,
   active: ClusterConfig,
   checked: ClusterConfig,
 ): readonly string[] {
-  const [before, after] = [active, checked].map((config) =>
-    lossesIn(config, failover?.units ?? [])
+  const before = lossesIn(active, status);
+  const lines = [...lossesIn(checked, status)].flatMap(([name, line]) =>
+    before.has(name) ? line : []
   );
-  const lines = [...after!].flatMap(([unit, line]) => before!.has(unit) ? line : []);
   return lines.length === 0 ? [] : [
     ...lines,
-    "Correct the configuration first. To accept the loss, install this executable, and run on " +
-    "each node: systemctl reload hb",
+    "Correct the configuration first. To accept the loss instead, install this executable, and " +
+    "run on each node: systemctl reload hb",
   ];
 }
 
+const survivesCrash = (promises: readonly Guarantee[]): boolean =>
+  promises.some(({ fault, atLeastOne }) => fault === "crash" && atLeastOne);
+
+/** The daemon predicts nothing in maintenance, so its guarantees then stand for all resources. */
 function lossesIn(
   config: ClusterConfig,
-  predictions: readonly UnitFailoverPrediction[],
+  { failover, promises }: StatusDocument,
 ): ReadonlyMap<string, string> {
   const needsProof = resourcesNeedingProof(config);
-  const waiting = new Set(
+  const waiting = new Set<string>(
     unitsOf(config).flatMap(({ name, members }) =>
       members.some(({ id }) => needsProof.has(id)) ? name : []
     ),
   );
   const [unprotected] = resourcesWithoutFailover(config);
-  return new Map(predictions.flatMap(({ unit, state, needsConfirmation }): [string, string][] => {
-    if (needsConfirmation && !waiting.has(unit)) {
+  const lossOf = (name: string, waited: boolean, waits: boolean): readonly [string, string][] => {
+    if (waited && !waits) {
       return [[
-        unit,
-        `Upgrade ends a protection: ${unit} would fail over without proof that its node is off, ` +
+        name,
+        `Upgrade ends a protection: ${name} would fail over without proof that its node is off, ` +
         "so it could run twice. Add a fence device (hb fence add --help).",
       ]];
     }
-    const failsOver = state !== "impossible" && state !== "pinned";
-    return !failsOver || !waiting.has(unit) || unprotected === undefined ? [] : [[
-      unit,
-      `Upgrade ends a failover: after a crash, ${unit} would wait for hb fence confirm. To keep ` +
+    return waited || !waits || unprotected === undefined ? [] : [[
+      name,
+      `Upgrade ends a failover: after a crash, ${name} would wait for hb fence confirm. To keep ` +
       `the failover, ${unprotectedRemedy(unprotected, config)}`,
     ]];
-  }));
+  };
+  const losses = (failover?.units ?? []).flatMap(({ unit, state, obstacles }) =>
+    state === "pinned" ? [] : lossOf(unit, obstacles.some(isMissingProof), waiting.has(unit))
+  );
+  return new Map(
+    losses.length > 0
+      ? losses
+      : lossOf("a service", !survivesCrash(promises), !survivesCrash(guaranteesOf(config))),
+  );
 }

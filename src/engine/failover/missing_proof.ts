@@ -11,6 +11,12 @@ import {
 import type { FailoverInput } from "../node/mod.ts";
 import type { FailoverObstacle, UnitFailoverPrediction } from "./view.ts";
 
+/** The next release reads this phrase in the running daemon's status, before an upgrade. */
+const MUST_RUN_ONCE = " must run once, and ";
+
+export const isMissingProof = ({ node, reason }: FailoverObstacle): boolean =>
+  node === null && reason.includes(MUST_RUN_ONCE);
+
 export function withMissingProof(
   lost: NodeName,
   predictions: readonly UnitFailoverPrediction[],
@@ -29,7 +35,7 @@ export function withMissingProof(
   const more = others.length > 1 ? ` and ${others.length} more` : others.map((id) => ` and ${id}`);
   const obstacle: FailoverObstacle = {
     node: null,
-    reason: `${first}${more} must run once, and ` +
+    reason: `${first}${more}${MUST_RUN_ONCE}` +
       (mayPause ? VM_WATCHDOG_PROBLEM : `nothing would prove that ${lost} is off`),
     remedy: mayPause
       ? VM_WATCHDOG_REMEDY

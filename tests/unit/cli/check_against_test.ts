@@ -4,6 +4,7 @@
  */
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { main } from "../../../src/cli/mod.ts";
+import { guaranteesOf, parseConfig } from "../../../src/config/mod.ts";
 import type { StatusDocument } from "../../../src/views/status/mod.ts";
 import { localNodeView, n2, n3, peerView, statusDocumentOf } from "../views/status/documents.ts";
 import { fakeIo, type FakeIoSetup } from "./fake_io.ts";
@@ -247,32 +248,39 @@ Deno.test("hb check --against lists an added or removed resource even if its tar
 });
 
 Deno.test("an upgrade that ends a failover or a protection needs other steps first", async () => {
-  const daemon = (prediction: object) =>
-    running({
-      ...statusDocumentOf(),
-      failover: { units: [{ unit: "web", from: "n1", obstacles: [], ...prediction }] },
-    } as unknown as StatusDocument);
-  const moves = daemon({ to: "n2", state: "ready" });
-  const waits = daemon({ to: null, state: "impossible", needsConfirmation: true });
   const [web, app] = [toml(), toml({ members: ["vip", "ledger"] })];
   const accepted = toml({ members: ["vip", "ledger"], nginx: "overlap = true" });
+  const daemon = (like: string, ...predictions: object[]) =>
+    running({
+      ...statusDocumentOf(),
+      promises: guaranteesOf(parseConfig(like, "").config!),
+      failover: { units: predictions.map((one) => ({ unit: "web", from: "n1", ...one })) },
+    } as unknown as StatusDocument);
+  const unproven = { node: null, reason: "ledger must run once, and nothing would prove it" };
+  const inStandby = { node: "n2", reason: "n2 is in standby" };
+  const movers = [
+    daemon(web, { state: "ready", obstacles: [] }),
+    daemon(web, { state: "impossible", obstacles: [inStandby] }),
+    daemon(web),
+  ];
+  const waiters = [daemon(app, { state: "impossible", obstacles: [unproven] }), daemon(app)];
   for (
-    const [before, after, scene, loss] of [
-      [app, app, moves, "failover"],
-      [web, web, waits, "protection"],
-      [app, accepted, moves, undefined],
-      [app, app, waits, undefined],
-      [web, web, moves, undefined],
+    const [before, after, scenes, loss] of [
+      [app, app, movers, "failover"],
+      // Another resource has waited before.
+      [app, app, [daemon(app, { state: "ready", obstacles: [] })], "failover"],
+      [web, web, waiters, "protection"],
+      [app, accepted, movers, undefined],
+      [app, app, waiters, undefined],
+      [web, web, movers, undefined],
       // The edit causes these, and the comparison of the guarantees reports them.
-      [accepted, app, moves, undefined],
-      [app, accepted, waits, undefined],
+      [accepted, app, movers, undefined],
+      [app, accepted, waiters, undefined],
     ] as const
   ) {
-    const { code, text } = await check(before, after, scene);
-    assertEquals(
-      [code, /Upgrade ends a (\w+): .*web/.exec(text)?.[1]],
-      [loss ? 75 : 0, loss],
-      text,
-    );
+    for (const scene of scenes) {
+      const { code, text } = await check(before, after, scene);
+      assertEquals([code, /Upgrade ends a (\w+): /.exec(text)?.[1]], [loss ? 75 : 0, loss], text);
+    }
   }
 });
