@@ -55,20 +55,23 @@ const PASSWORD_OPTIONS: readonly (readonly [RegExp, RegExp])[] = [
   ["(?:mysql|mariadb)-?(?:admin|dump|check|show)?", "-p"],
   ["(?:redis|valkey)-cli", "-a\\s*"],
   ["ipmitool", "-P\\s*"],
-  ["sshpass", "-p\\s*"],
+  ["sshpass", "(?<=^\\s)-p\\s*"],
   ["ldap(?:search|whoami)", "-w\\s*"],
-  ["curl", "(?:-u|--user)\\s+[^\\s:]*:"],
+  ["curl", "(?:-[a-zA-Z]*u\\s*|--user\\s+)[^\\s:]*:"],
 ].map(([program, option]) => [
-  new RegExp(`\\b${program}(\\s(?:"[^"]*"|'[^']*'|[^|;&\\n])*)`, "g"),
+  new RegExp(`\\b${program}(?=\\s)((?:"[^"]*"|'[^']*'|(?!\\s[|&]|;\\s).)*)`, "g"),
   new RegExp(`\\s${option}(?:"([^"]*)"|'([^']*)'|([^\\s"']+))`),
 ]);
 
+const SUBSTITUTION = /^\$([{(]|[A-Z_]+$)/;
+
+/** The text may be a joined list of arguments, so only a space makes an operator end a command. */
 const shortOptionPasswordsIn = (text: string): readonly string[] =>
   PASSWORD_OPTIONS.flatMap(([command, option]) =>
     [...text.matchAll(command)].flatMap(([, words = ""]) => {
       const [, double, single, bare] = option.exec(words) ?? [];
       const expanded = double ?? bare;
-      return single ?? (expanded === undefined || expanded.startsWith("$") ? [] : expanded);
+      return single ?? (expanded === undefined || SUBSTITUTION.test(expanded) ? [] : expanded);
     })
   );
 

@@ -106,12 +106,19 @@ Deno.test("a well-known client's short password option holds a secret", () => {
       "redis-cli -p 6379 -a s3cret ping",
       "ipmitool -p 623 -U admin -P s3cret chassis status",
       "sshpass -p s3cret ssh -p 2222 pdu",
+      "curl -fsSu monitor:s3cret http://localhost/",
+      "curl -umonitor:s3cret http://localhost/",
+      "mysqladmin ping -ps3cret; true",
       "ldapsearch -x -w s3cret -b dc=example",
       "curl -fsS -u 'monitor:s3cret' http://localhost/",
     ]
   ) assertEquals(found(command), ["s3cret"], command);
+  for (const secret of ["$3cret99", "ab;cd&e|f"]) {
+    assert(found(`mysqladmin -p${secret} ping`).includes(secret), secret);
+  }
   for (
     const command of [
+      "sshpass -f /etc/secret ssh -p 2222 pdu",
       "mysql -p shop",
       'mysql -P3306 -p"$PASSWORD" shop',
       "systemctl is-active mariadb && ps -p1234",
