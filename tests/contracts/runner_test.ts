@@ -3,6 +3,7 @@ import { assert, assertEquals, assertMatch, assertNotEquals } from "@std/assert"
 import { inTemporaryDirectory } from "../../tools/package/contents.ts";
 import { type Job, jobsOf, runJob } from "../../tools/test/job.ts";
 import { inputFilterOf, pathsNamedBy } from "../../tools/test/inputs.ts";
+import { listFiles, ROOT } from "../../tools/checkout.ts";
 import { Random } from "../../src/base/random.ts";
 import { mapsPathOf, writeMaps } from "../../tools/source_maps.ts";
 import { drawRounds, selectJobs, suitesOf } from "../../tools/test/selection.ts";
@@ -185,18 +186,13 @@ Deno.test("a job depends on the product, and on the test code and pages that it 
 });
 
 Deno.test("a simulation depends on the source that it imports, and a suite on the source it names", () => {
-  const texts: Readonly<Record<string, string>> = {
-    "tests/sim/long/a_test.ts": 'import "../../../src/engine/mod.ts";',
-    "src/engine/mod.ts": 'export * from "./page.tsx";',
-    "src/engine/page.tsx": 'import "../model/deep.ts";',
-    "src/model/deep.ts": "",
-    "src/daemon/any.ts": "",
-  };
+  const all = listFiles();
   const namedBy = (path: string) =>
-    pathsNamedBy(path, new TextEncoder().encode(texts[path]), Object.keys(texts));
+    all.includes(path) ? pathsNamedBy(path, Deno.readFileSync(`${ROOT}/${path}`), all) : [];
+  const sample = ["src/engine/node/node.ts", "src/daemon/vip/vip.ts", "src/cli/setup/setup.ts"];
   const sourcesOf = (test: string, sources?: RegExp) =>
-    Object.keys(texts).slice(1).filter(inputFilterOf([test], namedBy, sources));
-  assertEquals(sourcesOf("tests/sim/long/a_test.ts"), Object.keys(texts).slice(1, 4));
-  assertEquals(sourcesOf("tests/system/a_test.ts"), Object.keys(texts).slice(1));
-  assertEquals(sourcesOf("tests/system/a_test.ts", /daemon/), ["src/daemon/any.ts"]);
+    sample.filter(inputFilterOf([test], namedBy, sources));
+  assertEquals(sourcesOf("tests/sim/long/seeds_test.ts"), sample.slice(0, 1));
+  assertEquals(sourcesOf("tests/system/e2e/crash_test.ts"), sample);
+  assertEquals(sourcesOf("tests/system/e2e/crash_test.ts", /daemon/), [sample[1]]);
 });

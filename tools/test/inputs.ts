@@ -15,6 +15,8 @@ const OPTIONAL = /^(tests\/.*\.ts|tools\/test\/suites\.ts|(docs|src|tests)\/.*\.
 /** The import map and the runner load these for any job. */
 const IMPLICIT: readonly string[] = ["tests/support/seed.ts", "tools/test/variants.ts"];
 const PATH = /(?<=["'`]|\}\/?)[\w.][\w./-]*\.(tsx?|md)(?=["'`])/g;
+/** Comments and imports of types, which no job runs. */
+const NOT_RUN = /^ *(\/?\*|\/\/).*|^import type [^;]*;/gm;
 /** The fixed start of a path that is built from parts. */
 const PREFIX = /(?<=`)(tests|docs)\/[\w/-]*(?=\$\{)/g;
 
@@ -25,7 +27,7 @@ export function pathsNamedBy(
   all: readonly string[],
 ): readonly string[] {
   if (!/\.tsx?$/.test(path)) return [];
-  const text = new TextDecoder().decode(content);
+  const text = new TextDecoder().decode(content).replaceAll(NOT_RUN, "");
   return [
     ...(text.match(PATH) ?? []).flatMap((name) => [name, join(dirname(path), name)]),
     ...(text.match(PREFIX) ?? []).flatMap((prefix) => all.filter((one) => one.startsWith(prefix))),
@@ -37,14 +39,18 @@ export function inputFilterOf(
   namedBy: (path: string) => readonly string[],
   sources?: RegExp,
 ): (path: string) => boolean {
-  const reached = new Set([...tests, ...IMPLICIT]);
-  for (const path of reached) namedBy(path).forEach((one) => reached.add(one));
+  const reachedFrom = (roots: readonly string[]): ReadonlySet<string> => {
+    const all = new Set(roots);
+    for (const path of all) namedBy(path).forEach((one) => all.add(one));
+    return all;
+  };
+  const [imported, reached] = [reachedFrom(tests), reachedFrom([...tests, ...IMPLICIT])];
   const optional = tests.every((path) => NAMES_ITS_FILES.test(path))
     ? OPTIONAL
     : /^tests\/system\/.*\.ts$/;
   const isSimulation = tests.every((path) => SIMULATION.test(path));
   return (path) =>
     SOURCE.test(path)
-      ? sources?.test(path) ?? (!isSimulation || reached.has(path))
+      ? sources?.test(path) ?? (!isSimulation || imported.has(path))
       : reached.has(path) || !optional.test(path);
 }
