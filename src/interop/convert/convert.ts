@@ -17,6 +17,7 @@ import { convertKeepalived } from "./keepalived/keepalived.ts";
 import { convertPacemaker } from "./pacemaker/pacemaker.ts";
 import type { PcsAgentsByName } from "./pcs/agents.ts";
 import { convertPcsScripts, isPcsConfigOutput, isPcsScript } from "./pcs/script.ts";
+import { ResourceLimitError } from "./resource_limit.ts";
 import {
   type StatementConversionDiagnostic,
   type StatementConversionOutcome,
@@ -26,7 +27,7 @@ import type { ConfigConversionContext, ConverterHostFacts, ConverterInputFile } 
 import { explainUnreadable } from "./unreadable.ts";
 
 export interface ConfigConversionResult {
-  /** The text of cluster.toml. Empty if no input file was recognized. */
+  /** The text of cluster.toml. Empty if no input file was recognized, or the input is too large. */
   readonly config: string;
   /** The text of the keys file, with a new key for all nodes. */
   readonly keys: string;
@@ -59,6 +60,24 @@ export function convertConfigFiles(
   randomBytes: ConfigConversionContext["randomBytes"],
   host: ConverterHostFacts | null,
   agents: PcsAgentsByName = new Map(),
+): ConfigConversionResult {
+  try {
+    return convert(given, randomBytes, host, agents);
+  } catch (error) {
+    if (error instanceof ResourceLimitError) return refusal([error.message]);
+    throw error;
+  }
+}
+
+const refusal = (open: readonly string[]): ConfigConversionResult => (
+  { config: "", keys: "", attachments: [], remarks: [], notes: [], open }
+);
+
+function convert(
+  given: readonly ConverterInputFile[],
+  randomBytes: ConfigConversionContext["randomBytes"],
+  host: ConverterHostFacts | null,
+  agents: PcsAgentsByName,
 ): ConfigConversionResult {
   const faults = given.map(explainUnreadable);
   const files = given.filter((_, at) => faults[at] === null);
@@ -93,9 +112,7 @@ export function convertConfigFiles(
     ...faults.filter((fault) => fault !== null),
     ...unread(files, account),
   ];
-  if (account.statements.length === 0 && unreadProblems.length > 0) {
-    return { config: "", keys, attachments: [], remarks: [], notes: [], open: unreadProblems };
-  }
+  if (account.statements.length === 0 && unreadProblems.length > 0) return refusal(unreadProblems);
   const remarks = inOrder(account.remarks, files);
   const names = files.map(({ name }) => account.nameOf(name));
   const config = [

@@ -1,6 +1,7 @@
 /** Converts the lines of haresources to [[group]] and [[resource]] tables. */
 import { VIP_PARAMS } from "../../../config/mod.ts";
 import type { ConvertedConfigBuilder, ConvertedTomlTableBuilder } from "../draft.ts";
+import { checkResourceCount } from "../resource_limit.ts";
 import type { SourceStatement, StatementConversionTracker } from "../statement.ts";
 import type { ConverterHostFacts } from "../task.ts";
 import { nodeNamesEqualIgnoringCase } from "./ha_cf.ts";
@@ -36,6 +37,7 @@ export function convertHaresources(
   lines: readonly HaresourcesLine[],
   place: HaresourcesContext,
 ): readonly IpaddrArgument[] {
+  checkResourceCount(lines.flatMap(({ resources }) => resources).length);
   const seen: Seen = new Map();
   const all = lines.flatMap((line) => {
     const made = line.resources.flatMap((each) => convertResource(each, seen, place) ?? []);

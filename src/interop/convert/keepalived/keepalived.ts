@@ -11,6 +11,7 @@
  * directives have no key.
  */
 import type { SourceFencing } from "../fencing_choice.ts";
+import { checkResourceCount } from "../resource_limit.ts";
 import type { StatementConversionTracker } from "../statement.ts";
 import type {
   ConfigConversionContext,
@@ -25,7 +26,7 @@ import { KeepalivedConversionReporter } from "./reporter.ts";
 import { reportSeparateNetworks, writeNodesAndLinks } from "./links.ts";
 import { readVrrpNodePreferences, writeAutoFailbackOption } from "./placement.ts";
 import { convertPreemptDelay } from "./preempt_delay.ts";
-import { writeVrrpResourceOrGroup } from "./services.ts";
+import { addressAlone, writeVrrpResourceOrGroup } from "./services.ts";
 import { readVrrpInstancesAndSyncGroups } from "./unit.ts";
 import { GLOBAL_DEFS_OMISSION_REASONS, TOP_LEVEL_OMISSION_REASONS } from "./omissions.ts";
 import { convertLvsVirtualServers } from "./virtual_servers.ts";
@@ -45,6 +46,9 @@ export function convertKeepalived(
   const hosts = readKeepalivedHosts(own, account, here);
   const units = readVrrpInstancesAndSyncGroups(hosts, reporter);
   const routers = units.flatMap((unit) => unit.routers);
+  // Each host's file repeats the addresses.
+  const addresses = routers.flat().flatMap((instance) => instance.addresses);
+  checkResourceCount(new Set(addresses.map(addressAlone)).size);
   if (routers.length > 0) {
     const deadtime = convertVrrpToClusterTable(routers.flat(), reporter);
     const all = writeNodesAndLinks(hosts, routers, reporter);

@@ -143,7 +143,7 @@ function addressesOf(
   });
 }
 
-const addressAlone = ({ address }: KeepalivedVirtualIp): string =>
+export const addressAlone = ({ address }: KeepalivedVirtualIp): string =>
   address.split("/")[0]?.toLowerCase() ?? "";
 
 function writeAddress(

@@ -13,6 +13,7 @@ import {
   upgradeLegacyCibSchema,
   type XmlElement,
 } from "../../cib/mod.ts";
+import { checkResourceCount } from "../resource_limit.ts";
 import type { ConfigConversionContext, ConverterInputFile } from "../task.ts";
 import { CibConversionTracker, type CibSourceFile, redactParamValue } from "./configuration.ts";
 import { convertConstraint } from "./constraints.ts";
@@ -35,7 +36,7 @@ import { convertCorosyncLinks, convertCorosyncNodes } from "./links.ts";
 import { CibIdToNameMap } from "./names.ts";
 import { convertPacemakerNodes } from "./nodes.ts";
 import { convertClusterProperties } from "./properties.ts";
-import { CibResourceToTomlConverter } from "./resources.ts";
+import { CibResourceToTomlConverter, isStonithPrimitive } from "./resources.ts";
 import type { WatchdogTimeout } from "./watchdog.ts";
 
 /** Returns the setting that is converted last, or null if no input file is Pacemaker's. */
@@ -47,6 +48,10 @@ export function convertPacemaker(
   const corosync = file === undefined ? null : readCorosyncConf(task, file);
   if (read.length === 0 && corosync === null) return null;
   const root = mergeConfigurations(read);
+  checkResourceCount(
+    [...descendantsOf(root)].filter((one) => one.name === "primitive" && !isStonithPrimitive(one))
+      .length,
+  );
   const configuration = new CibConversionTracker(task, root, read);
   const names = new CibIdToNameMap();
   nameCluster(task, corosync);

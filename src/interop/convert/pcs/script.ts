@@ -1,6 +1,7 @@
 /** Converts a script of pcs commands by applying them in order, as the `pcs` tool would. */
 import { ok } from "../../../base/mod.ts";
 import { isWatchdogProperty, type WatchdogTimeout } from "../pacemaker/watchdog.ts";
+import { checkResourceCount } from "../resource_limit.ts";
 import { baseNameOf, type SourceStatement, type StatementConversionTracker } from "../statement.ts";
 import type { ConfigConversionContext, ConverterInputFile } from "../task.ts";
 import type { PcsAgentsByName } from "./agents.ts";
@@ -137,6 +138,16 @@ export function convertPcsScripts(
   return { lines, watchdog: run.watchdog };
 }
 
+/** Counts the resources that the commands create, and do not delete by name. */
+function countCreated(commands: readonly PcsSubcommand<PcsEditSubcommand>[]): number {
+  const ids = new Set<string>();
+  for (const { name, words } of commands) {
+    if (name === "resource create") ids.add(words[0] ?? "");
+    else if (/^resource (?:delete|remove)$/.test(name)) words.forEach((id) => ids.delete(id));
+  }
+  return ids.size;
+}
+
 function reporting(
   account: StatementConversionTracker,
   statement: SourceStatement,
@@ -221,6 +232,7 @@ class ScriptRun {
       );
     }
     const commands = this.#pushed.map(({ command }) => command);
+    checkResourceCount(countCreated(commands));
     const { text, results } = applyPcsCommands(this.text, commands, this.agents);
     for (const [at, { statement }] of this.#pushed.entries()) {
       const result = results[at];

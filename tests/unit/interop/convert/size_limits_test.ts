@@ -22,6 +22,30 @@ Deno.test("hb convert rejects an overlong line with its position", () => {
   );
 });
 
+Deno.test("hb convert refuses too many resources in every format", () => {
+  const each = (line: (at: number) => string): string =>
+    Array.from({ length: 10_001 }, (_, at) => `${line(at)}\n`).join("");
+  const primitives = each((at) => `<primitive id="r${at}" class="lsb" type="a"/>`);
+  const addresses = each((at) => `10.0.${at >> 8}.${at % 256}`);
+  const inputs = {
+    "haresources": each((at) => `n1 r${at}`),
+    "keepalived.conf": `vrrp_instance a {\nvirtual_ipaddress {\n${addresses}}\n}\n`,
+    "cib.xml": `<configuration><resources>${primitives}` +
+      '<primitive id="f" class="stonith" type="a"/></resources></configuration>',
+    "a.crm": each((at) => `primitive r${at} lsb:a`),
+    "a.sh": each((at) => `pcs resource create r${at} lsb:a`) +
+      "pcs resource create gone lsb:a\npcs resource delete gone\n",
+  };
+  for (const [name, text] of Object.entries(inputs)) {
+    const { config, open } = converted(name, text);
+    assertEquals(
+      [config, open],
+      ["", ["Cannot convert 10001 resources: the maximum is 10000"]],
+      name,
+    );
+  }
+});
+
 Deno.test("a CIB may be one long line, and an overlong value in it is an error", () => {
   const cib = (value: string): string =>
     `<cib><configuration>${" ".repeat(70_000)}<resources>` +
