@@ -19,3 +19,26 @@ export function getOrInsertComputed<Key, Value>(
   map.set(key, value);
   return value;
 }
+
+/**
+ * Wraps a pure function of a text, so that consecutive calls with the same text share one result,
+ * which nobody may change. The garbage collector may drop it, because it can be large.
+ */
+export function rememberLast<Value>(compute: (text: string) => Value): (text: string) => Value {
+  // A WeakRef keeps its target until the current task ends, so all results use one slot.
+  let weak: WeakRef<{ last?: { readonly text: string; readonly value: Value } }> | undefined;
+  return (text) => {
+    let slot = weak?.deref();
+    if (slot === undefined) weak = new WeakRef(slot = {});
+    if (slot.last?.text !== text) slot.last = { text, value: compute(text) };
+    return slot.last.value;
+  };
+}
+
+/** Wraps a pure function of an immutable object, so that it runs once for each object. */
+export function memoize<Key extends object, Value extends object>(
+  compute: (key: Key) => Value,
+): (key: Key) => Value {
+  const known = new WeakMap<Key, Value>();
+  return (key) => getOrInsertComputed(known, key, compute);
+}

@@ -2,6 +2,7 @@
  * The clone settings that are needed to run an instance's agent, including those that are passed to
  * the agent.
  */
+import { memoize } from "../../base/mod.ts";
 import {
   cloneInstanceNumberOf,
   type ClusterConfig,
@@ -31,9 +32,9 @@ export const resourceIdWithoutInstanceNumber = (id: ResourceId): ResourceId =>
  * Returns every resource that can run on a node, with its clone settings. A globally unique clone
  * has one entry per instance: `web:0`, `web:1`, …
  */
-export function resourceInstancesOf(
+export const resourceInstancesOf = memoize((
   config: Pick<ClusterConfig, "resources" | "clones" | "groups" | "nodes" | "defaults">,
-): readonly (readonly [ResourceConfig, EffectiveCloneMetaAttributes | null])[] {
+): readonly (readonly [ResourceConfig, EffectiveCloneMetaAttributes | null])[] => {
   const clones = traitsByResource(config);
   return config.resources.flatMap((resource) => {
     const clone = clones.get(resource.id) ?? null;
@@ -43,7 +44,7 @@ export function resourceInstancesOf(
       return [{ ...resource, id }, clone] as const;
     });
   });
-}
+});
 
 function traitsByResource(
   config: Pick<ClusterConfig, "resources" | "clones" | "groups" | "nodes" | "defaults">,

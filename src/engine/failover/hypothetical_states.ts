@@ -2,9 +2,11 @@
  * Builds hypothetical cluster states, which the planner uses to predict a failover. They describe
  * the cluster after the loss of one node, with or without its other current faults.
  */
+import { memoize } from "../../base/mod.ts";
 import { isCheckAgent, nodeAttributeForCheckResult } from "../executor/mod.ts";
 import { hasQuorum, totalVotesOf } from "../membership/mod.ts";
 import {
+  type ClusterConfig,
   type ClusterNodeState,
   type ClusterState,
   isMember,
@@ -16,6 +18,11 @@ import {
 } from "../../model/mod.ts";
 import { configuredInstancesOf } from "../scheduler/mod.ts";
 import { type FailoverInput, nodeAttributesIfHealthy } from "../node/mod.ts";
+
+/** One copy serves all predictions, because the model keeps its indexes for each object. */
+const withoutRetries = memoize((config: ClusterConfig): ClusterConfig => (
+  { ...config, retryFailed: false }
+));
 
 /**
  * Predicts the cluster state after the node `lost` has failed and any fencing has succeeded.
@@ -33,7 +40,7 @@ export function clusterStateAfterNodeLoss(
   const { cluster } = input;
   return {
     ...cluster,
-    config: { ...cluster.config, retryFailed: false },
+    config: withoutRetries(cluster.config),
     coordinator: cluster.coordinator === lost ? null : cluster.coordinator,
     nodes: cluster.nodes.map((node) =>
       node.name === lost ? { ...node, standing: "offline", resources: {}, ordered: {} } : node

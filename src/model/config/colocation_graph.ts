@@ -12,7 +12,8 @@ type Side = "primaries" | "dependents" | "both";
 type Selection = (colocation: ColocationConstraint) => boolean;
 
 export class ColocationGraph<Edge> {
-  readonly #links = new Map<string, { edge: Edge; to: string; side: Side }[]>();
+  /** Each side has its list, because a shared service has one link for every site. */
+  readonly #links = new Map<string, Record<Side, { edge: Edge; to: string }[]>>();
 
   constructor(
     edges: readonly Edge[],
@@ -20,9 +21,19 @@ export class ColocationGraph<Edge> {
   ) {
     for (const edge of edges) {
       const [from, to] = endsOf(edge);
-      getOrInsertComputed(this.#links, from, () => []).push({ edge, to, side: "primaries" });
-      getOrInsertComputed(this.#links, to, () => []).push({ edge, to: from, side: "dependents" });
+      this.#link(from, "primaries", { edge, to });
+      this.#link(to, "dependents", { edge, to: from });
     }
+  }
+
+  #link(from: string, side: Exclude<Side, "both">, link: { edge: Edge; to: string }): void {
+    const links = getOrInsertComputed(this.#links, from, () => ({
+      primaries: [],
+      dependents: [],
+      both: [],
+    }));
+    links[side].push(link);
+    links.both.push(link);
   }
 
   /** Maps each unit that can be reached to the last step of a shortest chain, or a start to null. */
@@ -34,9 +45,8 @@ export class ColocationGraph<Edge> {
     const reached = new Map<string, readonly [string, Edge] | null>();
     for (const unit of starts) reached.set(unit, null);
     for (const unit of reached.keys()) {
-      for (const { edge, to, side } of this.#links.get(unit) ?? []) {
-        const isOpen = (towards === "both" || towards === side) && counts(edge);
-        if (isOpen && !reached.has(to)) reached.set(to, [unit, edge]);
+      for (const { edge, to } of this.#links.get(unit)?.[towards] ?? []) {
+        if (counts(edge) && !reached.has(to)) reached.set(to, [unit, edge]);
       }
     }
     return reached;

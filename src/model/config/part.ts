@@ -2,6 +2,7 @@
  * Indexes the resources, groups and clones of a configuration ("parts") by name, with their members
  * and parents.
  */
+import { memoize } from "../../base/mod.ts";
 import type { ClusterConfig } from "./cluster.ts";
 import type { ResourceId } from "../names.ts";
 import { applyRuntimeMetaOverrides, type RuntimeResourceOverrides } from "../state/overrides.ts";
@@ -22,9 +23,9 @@ export interface ResourceHierarchyEntry {
 
 type Configured = Pick<ClusterConfig, "groups" | "resources" | "clones" | "defaults">;
 
-export function resourceHierarchyByName(
+export const resourceHierarchyByName = memoize((
   { groups, resources, clones }: Configured,
-): ReadonlyMap<string, ResourceHierarchyEntry> {
+): ReadonlyMap<string, ResourceHierarchyEntry> => {
   const parts = new Map<string, ResourceHierarchyEntry>();
   const cloneOf = new Map<string, ResourceHierarchyEntry>();
   const groupOf = new Map<string, ResourceHierarchyEntry>();
@@ -50,7 +51,7 @@ export function resourceHierarchyByName(
     parts.set(id, { name: id, meta, parents: parents, memberNames: [], resources: [id] });
   }
   return parts;
-}
+});
 
 /** The part that a command names, and its stateless members. Empty if the name is unknown. */
 export function partsSelectedBy(

@@ -84,6 +84,8 @@ function lookupFor(config: ClusterConfig): (name: string) => readonly Backing[] 
     name,
     unitsNamed(statelessClonesOf(config, name).map((clone) => clone.name)),
   ]));
+  // Few groups have stateless members, but every site looks for its neighbors.
+  const families = [...groups.values()].filter((all) => all.length > 0);
   const ranking = Map.groupBy(rankingColocationsOf(config), ({ resource }) => resource);
   // A service with a location constraint may be meant to be absent from a node.
   const located = new Set(unitsNamed(config.locations.map(({ resource }) => resource)));
@@ -93,7 +95,7 @@ function lookupFor(config: ClusterConfig): (name: string) => readonly Backing[] 
     const bound = unitsNamed(primaries.map((unit) => unit.name));
     if (bound.length === 0) return [];
     const own = primaries[0] as Unit;
-    const neighbors = [...groups.values()].filter((all) => all.some((one) => bound.includes(one)))
+    const neighbors = families.filter((all) => all.some((one) => bound.includes(one)))
       .flat().filter((one) => !located.has(one));
     const moving = colocatedUnits(
       config,

@@ -2,6 +2,7 @@
  * A stateless member of a group runs as a clone outside the group, which follows it. The name of
  * that colocation records the membership, so that it survives printing the configuration.
  */
+import { getOrInsertComputed, memoize } from "../../base/mod.ts";
 import type { CloneConfig, ClusterConfig } from "./cluster.ts";
 import type { ResourceId } from "../names.ts";
 
@@ -21,21 +22,36 @@ export const statelessUseId = (unit: string, service: string): string =>
 export const statelessOrderId = (first: string, then: string): string =>
   `stateless-${first}-then-${then}`;
 
+type Configured = Pick<ClusterConfig, "clones" | "colocations">;
+
+const clonesByGroup = memoize(({ clones, colocations }: Configured) => {
+  const byMember = Map.groupBy(clones, ({ of }): string => of);
+  const byGroup = new Map<string, CloneConfig[]>();
+  for (const { id, resource } of colocations) {
+    const prefix = statelessColocationId(resource, "");
+    if (!id.startsWith(prefix)) continue;
+    getOrInsertComputed(byGroup, resource, () => [])
+      .push(...byMember.get(id.slice(prefix.length)) ?? []);
+  }
+  return byGroup;
+});
+
 /** The clones of a group's stateless members. Commands for the group also apply to them. */
-export const statelessClonesOf = (
-  { clones, colocations }: Pick<ClusterConfig, "clones" | "colocations">,
-  group: string,
-): readonly CloneConfig[] =>
-  colocations.filter(({ resource }) => resource === group).flatMap(({ id }) =>
-    clones.filter(({ of }) => id === statelessColocationId(group, of))
-  );
+export const statelessClonesOf = (config: Configured, group: string): readonly CloneConfig[] =>
+  clonesByGroup(config).get(group) ?? [];
+
+const generatedIdsOf = memoize((config: ClusterConfig) =>
+  new Set(
+    config.groups.flatMap(({ name: group }) =>
+      statelessClonesOf(config, group).flatMap(({ name, of }, at, clones) => [
+        statelessColocationId(group, of),
+        statelessOrderId(name, group),
+        statelessOrderId(name, clones[at + 1]?.name ?? group),
+      ])
+    ),
+  )
+);
 
 /** True for a constraint that `stateless = true` generates for a group's member. */
 export const isStatelessConstraint = (id: string, config: ClusterConfig): boolean =>
-  id.includes("stateless-") && config.groups.some(({ name: group }) => {
-    const clones = statelessClonesOf(config, group);
-    return clones.some(({ name, of }, at) =>
-      id === statelessColocationId(group, of) || id === statelessOrderId(name, group) ||
-      id === statelessOrderId(name, clones[at + 1]?.name ?? group)
-    );
-  });
+  generatedIdsOf(config).has(id);

@@ -1,4 +1,5 @@
 /** A unit is what the planner places as a whole: a group, a clone or an ungrouped resource. */
+import { memoize } from "../../base/mod.ts";
 import { isIpAddressAgent, supportsUniqueClones } from "./agent_ref.ts";
 import type { CloneConfig, ClusterConfig } from "./cluster.ts";
 import type { NodeName, UnitName } from "../names.ts";
@@ -20,9 +21,9 @@ export interface Unit {
  * Returns the groups, then the ungrouped resources, and then the clones. Within each kind, the
  * order is that of cluster.toml.
  */
-export function unitsOf(
+export const unitsOf = memoize((
   config: Pick<ClusterConfig, "groups" | "resources" | "clones">,
-): readonly Unit[] {
+): readonly Unit[] => {
   const byId = new Map(config.resources.map((resource) => [resource.id as string, resource]));
   const groups = new Map(config.groups.map((group) => [group.name as string, group]));
   const inside = new Set<string>([
@@ -48,7 +49,7 @@ export function unitsOf(
     clone,
   }));
   return [...lone, ...clones];
-}
+});
 
 /**
  * True for a globally unique clone, whose instances have their own ids: `web:0`, `web:1` and so on.
@@ -78,23 +79,25 @@ export interface PreferredNodeScore {
  * A `prefer` list on a resource inside a group or clone is normally ignored. The exception, as in
  * Pacemaker, is an anonymous clone of a single resource. That resource's list applies to the clone.
  */
-export function preferredNodeScoresOf(config: ClusterConfig): readonly PreferredNodeScore[] {
-  const units = unitsOf(config);
-  // Sort groups first, then clones, then standalone resources. The order matters because the
-  // generated location constraints appear in the CIB in this order.
-  const position = ({ clone, isGroup }: Unit): number => clone !== null ? 1 : isGroup ? 0 : 2;
-  return units.toSorted((one, other) => position(one) - position(other)).flatMap((unit) => {
-    const cloned = unit.clone === null || unit.isGroup || isUniqueClone(unit) ? [] : unit.members;
-    return [{ id: unit.name, prefer: unit.prefer }, ...cloned].flatMap(({ id, prefer }) =>
-      prefer.map((node, rank) => ({
-        owner: id,
-        resource: unit.name,
-        node,
-        score: PREFER_STEP * (prefer.length - rank),
-      }))
-    );
-  });
-}
+export const preferredNodeScoresOf = memoize(
+  (config: ClusterConfig): readonly PreferredNodeScore[] => {
+    const units = unitsOf(config);
+    // Sort groups first, then clones, then standalone resources. The order matters because the
+    // generated location constraints appear in the CIB in this order.
+    const position = ({ clone, isGroup }: Unit): number => clone !== null ? 1 : isGroup ? 0 : 2;
+    return units.toSorted((one, other) => position(one) - position(other)).flatMap((unit) => {
+      const cloned = unit.clone === null || unit.isGroup || isUniqueClone(unit) ? [] : unit.members;
+      return [{ id: unit.name, prefer: unit.prefer }, ...cloned].flatMap(({ id, prefer }) =>
+        prefer.map((node, rank) => ({
+          owner: id,
+          resource: unit.name,
+          node,
+          score: PREFER_STEP * (prefer.length - rank),
+        }))
+      );
+    });
+  },
+);
 
 /**
  * Returns the group members that may briefly run on both nodes during a move. IP addresses are

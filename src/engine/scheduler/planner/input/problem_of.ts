@@ -13,6 +13,7 @@ import {
   preferredNodeScoresOf,
   rankingColocationsOf,
   resourceHierarchyByName,
+  type Unit,
 } from "../../../../model/mod.ts";
 import type { Host, Problem } from "../../problem.ts";
 import { finished } from "../../solve.ts";
@@ -106,6 +107,7 @@ function colocationsToEnforce(input: ScheduleInput): readonly ColocationConstrai
   const ranking = rankingColocationsOf(config);
   if (ranking.size === 0) return config.colocations;
   const parts = resourceHierarchyByName(config);
+  const byName = new Map<string, Unit>(units.map((unit) => [unit.name, unit]));
   // An address stops with its last server, or its check would turn a deliberate stop into an alarm.
   const isStoppedServer = (one: ColocationConstraint): boolean => {
     const servers = backingsOf(one.resource, config).filter(({ role }) => role === "server");
@@ -116,7 +118,7 @@ function colocationsToEnforce(input: ScheduleInput): readonly ColocationConstrai
   };
   return config.colocations.flatMap((one) => {
     if (!ranking.has(one) || isStoppedServer(one)) return one;
-    const single = units.find(({ name }) => name === one.resource)?.members
+    const single = byName.get(one.resource)?.members
       .find(({ id, agent }) => !isIpAddressAgent(agent) && !one.earlierMembers?.includes(id));
     return [{ ...one, score: 0 }, ...single ? [{ ...one, resource: single.id }] : []];
   });
