@@ -14,8 +14,8 @@ import {
 } from "../../model/mod.ts";
 import { decodeClusterTomlTables, type ParsedConfigTables } from "../schema/cluster_schema.ts";
 import { ConfigProblemList } from "../toml/problem.ts";
-import { parseTomlWithRecovery } from "../toml/syntax.ts";
-import { formatTomlFile, type TomlTable } from "../toml/toml_text.ts";
+import type { TomlTable } from "../toml/toml_text.ts";
+import { generatedTreeOf } from "../toml/tree.ts";
 import { containsInvalidTomlValue } from "./accepted.ts";
 import { conventionalReplicationOf, isGeneratedQuery } from "./conventions.ts";
 import { mergeWithTemplate } from "./templates.ts";
@@ -41,8 +41,7 @@ function append(draft: ParsedConfigTables, tables: Tables): ParsedConfigTables {
   const kinds = KINDS.filter((kind) => tables[kind] !== undefined && draft[kind] !== undefined);
   if (kinds.length === 0) return draft;
   const problems = new ConfigProblemList("");
-  const text = formatTomlFile(Object.fromEntries(kinds.map((kind) => [kind, [tables[kind]!]])));
-  const root = parseTomlWithRecovery(text, problems)!;
+  const root = generatedTreeOf(Object.fromEntries(kinds.map((kind) => [kind, [tables[kind]!]])));
   const derived = decodeClusterTomlTables(root, { what: "", problems })!;
   // `checkIntent` then reports the missing table at the key.
   if (kinds.some((kind) => containsInvalidTomlValue(derived[kind]))) return draft;

@@ -162,7 +162,8 @@ function orderEdgesOf(checking: ConfigValidationContext): readonly OrderEdge[] {
       }
     }
   }
-  return [...steps, ...implicitEdges(checking)];
+  // Only a cycle with a written constraint is reported.
+  return steps.length === 0 ? [] : [...steps, ...implicitEdges(checking)];
 }
 
 /**

@@ -2,7 +2,7 @@
  * Converts between the keys of cluster.toml and the field names of `ClusterConfig`, such as
  * `auto_failback` and `autoFailback`.
  */
-import { getOwnProperty } from "../../base/mod.ts";
+import { getOrInsertComputed, getOwnProperty } from "../../base/mod.ts";
 
 /**
  * The keys of cluster.toml whose field name in `ClusterConfig` is not simply their camel-case form.
@@ -26,7 +26,13 @@ type Camel<Key extends string> = Key extends `${infer First}_${infer Rest}`
   ? `${First}${Capitalize<Camel<Rest>>}`
   : Key;
 
+const FIELDS = new Map<string, string>();
+
+/** @param key a key of the schema, never one from a file, because the result is kept. */
 export const configFieldOfTomlKey = (key: string): string =>
+  getOrInsertComputed(FIELDS, key, fieldOf);
+
+const fieldOf = (key: string): string =>
   getOwnProperty(IRREGULAR_NAMES, key) ??
     key.replaceAll(/_([a-z])/g, (_, letter: string) => letter.toUpperCase());
 

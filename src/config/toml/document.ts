@@ -1,6 +1,13 @@
 /** Parses a TOML document into plain values, and keeps the syntax node that defines each value. */
 import type { AST } from "toml-eslint-parser";
-import { getOwnProperty, ok, refuse, type Result, withoutBom } from "../../base/mod.ts";
+import {
+  getOwnProperty,
+  ok,
+  refuse,
+  rememberLast,
+  type Result,
+  withoutBom,
+} from "../../base/mod.ts";
 import { scanTomlOutline } from "./outline.ts";
 import { tryParseToml } from "./parser.ts";
 import type { TomlTable, TomlValue } from "./toml_text.ts";
@@ -34,7 +41,8 @@ export interface TomlDocument {
   readonly definitions: readonly TomlValueDefinition[];
 }
 
-export function parseTomlDocument(source: string): Result<TomlDocument, string> {
+/** The steps of an edit each read the same text. */
+export const parseTomlDocument = rememberLast((source): Result<TomlDocument, string> => {
   const text = withoutBom(source);
   const { excess } = scanTomlOutline(text.replaceAll("\r\n", "\n"));
   if (excess !== null) {
@@ -51,7 +59,7 @@ export function parseTomlDocument(source: string): Result<TomlDocument, string> 
     root: plainTable(buildTomlTree(parsed.program, text, new Set())),
     definitions,
   });
-}
+});
 
 export const tomlDefinitionsOf = (program: AST.TOMLProgram): readonly TomlValueDefinition[] =>
   program.body[0].body.flatMap((node) =>

@@ -1,5 +1,6 @@
 /** Wraps the TOML parser so that it returns syntax errors instead of throwing them. */
 import { type AST, ParseError, parseTOML } from "toml-eslint-parser";
+import { rememberLast } from "../../base/mod.ts";
 
 export interface TomlSyntaxError {
   readonly line: number;
@@ -12,7 +13,8 @@ type Attempt =
   | { readonly program: AST.TOMLProgram }
   | { readonly fault: TomlSyntaxError };
 
-export function tryParseToml(source: string): Attempt {
+/** A change validates the text that it has just edited, or is about to edit. */
+export const tryParseToml = rememberLast((source): Attempt => {
   // The parser gives a 0 at the very end of its input an empty range.
   const text = /=[ \t]*0$/.test(source) ? `${source} ` : source;
   try {
@@ -27,7 +29,7 @@ export function tryParseToml(source: string): Attempt {
     }
     throw error;
   }
-}
+});
 
 /**
  * Converts the parser's error to a `TomlSyntaxError`. If a value or bracket is missing, the parser

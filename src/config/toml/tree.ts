@@ -2,6 +2,7 @@
 import type { AST } from "toml-eslint-parser";
 import { assert } from "../../base/mod.ts";
 import type { LineAndColumn } from "./problem.ts";
+import type { TomlTable, TomlValue } from "./toml_text.ts";
 
 export type TomlTree = TomlTableTree | TomlArrayTree | TomlScalarLeaf;
 
@@ -59,6 +60,24 @@ export function buildTomlTree(
     }
   }
   return grower.root;
+}
+
+/** Builds the tree of a table that hb has generated. It has no source, and thus no positions. */
+export function generatedTreeOf(values: TomlTable): TomlTableTree {
+  const at = { line: 1, column: 1 };
+  const treeOf = (value: TomlValue): TomlTree => {
+    if (typeof value === "string") return { kind: "string", value, at, text: `"${value}"` };
+    if (typeof value === "number") return { kind: "number", value, at, text: `${value}` };
+    if (typeof value === "boolean") return { kind: "boolean", value, at, text: `${value}` };
+    return Array.isArray(value)
+      ? { kind: "array", at, text: "", items: value.map(treeOf) }
+      : generatedTreeOf(value as TomlTable);
+  };
+  const tree = table(at, "");
+  for (const [key, value] of Object.entries(values)) {
+    if (value !== undefined) tree.entries.set(key, { keyAt: at, value: treeOf(value) });
+  }
+  return tree;
 }
 
 /**

@@ -16,7 +16,6 @@ import {
   type ChangedHealthCheck,
   changedHealthChecks,
   configuredVipAddresses,
-  parseConfig,
 } from "../../config/mod.ts";
 import {
   brandedNameSchema,
@@ -31,6 +30,7 @@ import {
 } from "../../model/mod.ts";
 import type { ConfigActivationStateMachine } from "./config_change.ts";
 import type { ChangedHealthCheckToTest } from "./config_io.ts";
+import { parseProposedConfig } from "./proposed_config.ts";
 
 const PROPOSED_HEALTH_CHECK_RESULT_SCHEMA = v.object({
   resource: brandedNameSchema<ResourceId>(),
@@ -93,7 +93,7 @@ export function selectTestableHealthChecks(
 ): readonly PlannedTrial[] {
   const running = Object.entries(executor.changesSince(0, now).resources)
     .filter(([, report]) => isTestable(report));
-  const config = running.length === 0 ? null : parseConfig(text, "the file").config;
+  const config = running.length === 0 ? null : parseProposedConfig(text);
   if (config === null) return [];
   const instances = Map.groupBy(
     running,
