@@ -1,5 +1,12 @@
 /** The syntax that all pcs commands share: options, subcommands and NAME=VALUE lists. */
-import { getOwnProperty, ok, parseNameValuePairs, refuse, type Result } from "../../../base/mod.ts";
+import {
+  getOwnProperty,
+  memoize,
+  ok,
+  parseNameValuePairs,
+  refuse,
+  type Result,
+} from "../../../base/mod.ts";
 
 /** A mistake in a command. The message never contains the value of a parameter. */
 export class PcsError extends Error {}
@@ -70,14 +77,18 @@ export function findPcsSubcommand<Entry>(
   table: Readonly<Record<string, Entry>>,
   { words, options }: PcsCommandLine,
 ): PcsSubcommand<Entry> | null {
-  const [found] = Object.entries(table)
-    .map(([key, entry]) => ({ parts: key.split(" "), entry }))
-    .filter(({ parts }) => parts.every((part, at) => part.split("|").includes(words[at] ?? "")))
-    .toSorted((one, other) => other.parts.length - one.parts.length);
+  const found = patternsOf(table)
+    .find(({ parts }) => parts.every((part, at) => part.includes(words[at] ?? "")));
   if (found === undefined) return null;
-  const { parts: { length }, entry } = found;
+  const [{ length }, entry] = [found.parts, table[found.key] as Entry];
   return { name: words.slice(0, length).join(" "), entry, words: words.slice(length), options };
 }
+
+/** The keys of a table with the alternatives for each word, longest first. */
+const patternsOf = memoize((table: object) =>
+  Object.keys(table).map((key) => ({ key, parts: key.split(" ").map((part) => part.split("|")) }))
+    .sort((one, other) => other.parts.length - one.parts.length)
+);
 
 /** Checks options and the number of operands. Returns a warning for each harmless extra option. */
 export function validatePcsArguments(command: PcsSubcommand<PcsSyntax>): readonly string[] {

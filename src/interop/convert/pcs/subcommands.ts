@@ -1,5 +1,5 @@
 /** All pcs subcommands, for the `pcs` tool and for `hb convert`. */
-import type { Result } from "../../../base/mod.ts";
+import { rememberLast, type Result } from "../../../base/mod.ts";
 import { applyCibChanges, type ChangeTarget } from "../edit/apply_changes.ts";
 import type { PcsAgentsByName } from "./agents.ts";
 import {
@@ -161,6 +161,10 @@ export const PCS_LISTING_SUBCOMMANDS = [
 
 export type PcsListingSubcommandName = typeof PCS_LISTING_SUBCOMMANDS[number];
 
+const LISTINGS: Readonly<Record<string, PcsListingSubcommandName>> = Object.fromEntries(
+  PCS_LISTING_SUBCOMMANDS.flatMap((part) => [[part, part], [`${part} config|show|list`, part]]),
+);
+
 /**
  * Recognizes a pcs subcommand that prints part of the configuration, or returns null. The result's
  * `words` are the remaining arguments, which name the objects to print.
@@ -168,12 +172,7 @@ export type PcsListingSubcommandName = typeof PCS_LISTING_SUBCOMMANDS[number];
 export function findPcsListingSubcommand(
   line: PcsCommandLine,
 ): PcsSubcommand<PcsListingSubcommandName> | null {
-  const found = findPcsSubcommand(
-    Object.fromEntries(
-      PCS_LISTING_SUBCOMMANDS.flatMap((part) => [[part, part], [`${part} config|show|list`, part]]),
-    ),
-    line,
-  );
+  const found = findPcsSubcommand(LISTINGS, line);
   return found?.words.length === 0 || /(?:config|show|list)$/.test(found?.name ?? "")
     ? found
     : null;
@@ -187,6 +186,9 @@ interface Applied extends Pick<IncompleteClusterConfig, "incomplete"> {
   readonly notes: readonly string[];
 }
 
+/** In a script, a command often edits the result of the previous one. */
+const parse = rememberLast(parseIncompleteClusterConfig);
+
 export const applyPcsCommand = (
   command: PcsSubcommand<PcsEditSubcommand>,
   agents: PcsAgentsByName,
@@ -195,13 +197,13 @@ export const applyPcsCommand = (
   isOmitted?: PcsParseContext["isOmitted"],
 ): Result<Applied, string> =>
   catchPcsError(() => {
-    const { config } = parseIncompleteClusterConfig(text);
+    const { config } = parse(text);
     const changes = command.entry.read(command, { config, agents, isOmitted });
     const applied = applyCibChanges(text, changes, target);
     if (!applied.ok) throwPcsError(applied.problem);
     return {
       ...applied.value,
-      incomplete: parseIncompleteClusterConfig(applied.value.text).incomplete,
+      incomplete: parse(applied.value.text).incomplete,
     };
   });
 
