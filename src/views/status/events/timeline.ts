@@ -191,16 +191,24 @@ function findIncidents(
   let coordinator: NodeName | null = null;
   const found: Incident[] = [];
   const entries = events.filter(({ event }) => !isRoutine(event))
-    .map(({ node, ...rest }): Entry => ({ ...rest, node: node ?? self, alsoOn: [] }));
+    .map((one): Entry => ({ ...one, node: one.node ?? self, alsoOn: [] }));
   for (const incident of withLateRecoveries(withRetries(groupIntoIncidents(entries)))) {
     for (const { event, node } of incident) {
       if (event.kind === "coordinator" && node === self) coordinator = event.node;
     }
     const other = coordinator === self ? null : coordinator;
-    const narrative = narrate(withoutDuplicates(incident), self, activeNodes, other);
-    if (incident.some(({ event }) => isSignificant(event))) {
-      found.push({ entries: incident, narrative });
-    }
+    const recoveries = incident.map(({ event }) => event).filter((one) => one.kind === "serves");
+    const before = new Map(recoveries.map(({ unit }) => [unit, activeNodes.get(unit)]));
+    for (const { unit, node } of recoveries) activeNodes.set(unit, node);
+    if (!incident.some(({ event }) => isSignificant(event))) continue;
+    let narrative: IncidentNarrative | undefined;
+    found.push({
+      entries: incident,
+      // Most callers read only one of thousands.
+      get narrative() {
+        return narrative ??= narrate(withoutDuplicates(incident), self, before, other);
+      },
+    });
   }
   return found;
 }
@@ -353,8 +361,8 @@ function withFailbacks(incidents: readonly Incident[]): readonly Incident[] {
           event.resource === resource
         )
       );
-    const continues = incident.narrative.summary.isPlanned &&
-      merged[at]?.narrative.summary.isPlanned === false;
+    const continues = merged[at]?.narrative.summary.isPlanned === false &&
+      incident.narrative.summary.isPlanned;
     merged.push(continues ? joined(merged.splice(at, 1)[0]!, incident) : incident);
   }
   return merged;
@@ -455,7 +463,7 @@ const SIGNIFICANT: ReadonlySet<Event["kind"]> = new Set<Event["kind"]>([
 function narrate(
   incident: readonly Entry[],
   self: NodeName,
-  activeNodes: Map<UnitName, NodeName>,
+  activeNodes: Map<UnitName, NodeName | undefined>,
   coordinator: NodeName | null,
 ): IncidentNarrative {
   const steps: IncidentStep[] = [];
