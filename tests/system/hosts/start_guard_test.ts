@@ -177,28 +177,41 @@ touch /run/last; ! touch /run/more`);
     await assertGuarded(n1);
   });
 
-  await step("permits a manual start only while no other node runs the resource", async () => {
-    for (
-      const [begin, end] of [
-        ["maintenance on", "maintenance off"],
-        ["set resource.aliased.maintenance true", "set resource.aliased.maintenance false"],
-        ["unmanage data", "manage data"],
-      ]
-    ) {
-      await n1.shell(`hb ${begin}`);
-      await assertGuarded(n1);
-      await n2.shell("systemctl restart real && systemctl is-active real && systemctl stop real");
-      await awaitPermit(n1, "alias.service", true);
-      await n1.shell("systemctl start real");
-      await awaitRunning(n1, "real");
-      await awaitPermit(n2, "alias.service", false);
-      await n1.shell("systemctl stop real");
-      await awaitPermit(n2, "alias.service", true);
-      await n2.shell(`systemctl start real && hb ${end}`);
-      await awaitIdle(lab.hosts);
-      await awaitRunning(n2, ALL);
-      await assertGuarded(n1);
-    }
+  await step(
+    "permits a manual start only while no other node has the resource or its disks",
+    async () => {
+      for (
+        const [begin, end] of [
+          ["maintenance on", "maintenance off"],
+          ["unmanage data", "manage data"],
+        ]
+      ) {
+        await n1.shell(`hb ${begin}`);
+        await assertGuarded(n1);
+        await n2.shell("systemctl restart real && systemctl is-active real && systemctl stop real");
+        await assertGuarded(n1);
+        await n2.shell(`systemctl stop ${MOUNTS}`);
+        await awaitPermit(n1, "alias.service", true);
+        await n1.shell("systemctl start real");
+        await awaitRunning(n1, "real");
+        await awaitPermit(n2, "alias.service", false);
+        await n1.shell("systemctl stop real");
+        await awaitPermit(n2, "alias.service", true);
+        await n2.shell(`systemctl start real && hb ${end}`);
+        await awaitIdle(lab.hosts);
+        await awaitRunning(n2, ALL);
+        await assertGuarded(n1);
+      }
+    },
+  );
+
+  await step("stays closed in a service's maintenance, because hb keeps its disks", async () => {
+    await n1.shell("hb set resource.aliased.maintenance true");
+    await n2.shell("systemctl restart real && systemctl is-active real && systemctl stop real");
+    await assertGuarded(n1);
+    await n2.shell("systemctl start real && hb set resource.aliased.maintenance false");
+    await awaitIdle(lab.hosts);
+    await awaitRunning(n2, ALL);
   });
 
   await step("stays closed while only the standby is in maintenance", async () => {
@@ -210,14 +223,15 @@ touch /run/last; ! touch /run/more`);
 
   await step("follows an init script and a disk in maintenance, and closes with hb", async () => {
     await n2.shell(`hb maintenance on && systemctl stop '${STORE}' legacy`);
+    // The service's permit would mount its disk a second time.
+    await n1.shell(`systemctl restart '${STORE}'`);
+    assertEquals(await running(n1), "");
+    await n2.shell(`systemctl stop ${MOUNTS}`);
     await awaitPermit(n1, "legacy.service", true);
     await n2.shell("systemd-run --unit=bare bash /opt/server legacy");
     await awaitPermit(n1, "legacy.service", false);
     await n2.shell("systemctl stop bare");
     await awaitPermit(n1, "legacy.service", true);
-    // The service's permit would mount its disk a second time.
-    await n1.shell(`systemctl restart '${STORE}'`);
-    assertEquals(await running(n1), "");
     await n1.shell("systemctl stop hb");
     await assertGuarded(n1);
     await n1.shell("systemctl start hb");
