@@ -3,6 +3,7 @@ import { assertEquals } from "@std/assert";
 import { until } from "../../../src/cli/demo/lab/mod.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
 import type { BootedLab } from "../../support/lab/booted_lab.ts";
+import { GATEWAY } from "../../support/lab/nmcli.ts";
 import { awaitServedBy, watchService } from "../e2e/continuity.ts";
 import {
   EVENTUAL_TIMEOUT_MS,
@@ -34,6 +35,11 @@ export const awaitSuccess = (host: BootedHost, line: string) =>
     async () => (await sh(host, line)).code === 0,
   );
 
+/** The guide's hosts have a default gateway, which a stand-in needs. */
+const GATEWAY_UNIT = `[Unit]\nBefore=hb.service
+[Service]\nType=oneshot\nExecStart=ip route replace default via ${GATEWAY}
+[Install]\nWantedBy=multi-user.target\n`;
+
 export async function prepareSite(lab: BootedLab, executable: string): Promise<Site> {
   const [n1, n2, n3, admin] = lab.hosts as [BootedHost, BootedHost, BootedHost, BootedHost];
   await enableSsh(lab.hosts);
@@ -42,6 +48,10 @@ export async function prepareSite(lab: BootedLab, executable: string): Promise<S
   await admin.write("/run/webhook.pl", WEBHOOK);
   await admin.shell(`ln -s /usr/local/bin ${WORKING_DIRECTORY}/dist && systemctl stop firewalld &&
     systemd-run perl /run/webhook.pl ${WEBHOOK_ADDRESS} /run/alerts`);
+  for (const host of [n1, n2, n3]) {
+    await host.write("/etc/systemd/system/gateway.service", GATEWAY_UNIT);
+    await host.shell("systemctl enable --now gateway");
+  }
   const [probe, addressMonitor] = [lab.probe(SERVICE_ADDRESS, RELAXED), lab.monitorAddresses()];
   return { n1, n2, n3, admin, executable, probe, addressMonitor };
 }
