@@ -35,7 +35,7 @@ async function addAndRetireAddresses(lab: BootedLab): Promise<void> {
     --url http://blog.test/ --yes && hb service add --vip ${successor} --name blog --yes`);
   await n1.shell("hb move blog n1 && hb clear blog");
   for (const host of standbys) await host.shell("mv /srv/blog /srv/gone");
-  const warning = /page of blog-vip2? works on n1 but fails on n[23] \(.*404/;
+  const warning = /blog-vip2? answers worse on n[23] than on n1 \(.*404/;
   const isWarned = async (): Promise<boolean> => warning.test(await n1.shell("hb status; true"));
   await until("the status warns", EVENTUAL_TIMEOUT_MS, isWarned);
   assertMatch(await n1.shell("! hb move blog n2 2>&1"), warning);
