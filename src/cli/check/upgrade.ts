@@ -6,10 +6,9 @@
  * the release causes it, and the latter lets an edit prevent it.
  */
 import { type Guarantee, guaranteesOf } from "../../config/mod.ts";
-import { isMissingProof } from "../../engine/failover/mod.ts";
+import { isMissingProof, unitsNeedingProof } from "../../engine/failover/mod.ts";
 import {
   type ClusterConfig,
-  resourcesNeedingProof,
   resourcesWithoutFailover,
   unitsOf,
   unprotectedRemedy,
@@ -40,12 +39,7 @@ function lossesIn(
   config: ClusterConfig,
   { failover, promises }: StatusDocument,
 ): ReadonlyMap<string, string> {
-  const needsProof = resourcesNeedingProof(config);
-  const waiting = new Set<string>(
-    unitsOf(config).flatMap(({ name, members }) =>
-      members.some(({ id }) => needsProof.has(id)) ? name : []
-    ),
-  );
+  const waiting = unitsNeedingProof(config, unitsOf(config));
   const [unprotected] = resourcesWithoutFailover(config);
   const lossOf = (name: string, waited: boolean, waits: boolean): readonly [string, string][] => {
     if (waited && !waits) {

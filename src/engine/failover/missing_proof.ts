@@ -1,9 +1,12 @@
 /** Withdraws a predicted takeover that would wait for an administrator's proof of the stop. */
 import {
+  type ClusterConfig,
   type NodeName,
   protectedResources,
   resourcesNeedingProof,
   safetyPolicyOf,
+  type Unit,
+  type UnitName,
   unprotectedRemedy,
   VM_WATCHDOG_PROBLEM,
   VM_WATCHDOG_REMEDY,
@@ -17,6 +20,17 @@ const MUST_RUN_ONCE = " must run once, and ";
 export const isMissingProof = ({ node, reason }: FailoverObstacle): boolean =>
   node === null && reason.includes(MUST_RUN_ONCE);
 
+export function unitsNeedingProof(
+  config: ClusterConfig,
+  units: readonly Unit[],
+): ReadonlySet<UnitName> {
+  const unproven = resourcesNeedingProof(config);
+  return new Set(
+    units.filter(({ members }) => members.some(({ id }) => unproven.has(id)))
+      .map(({ name }) => name),
+  );
+}
+
 export function withMissingProof(
   lost: NodeName,
   predictions: readonly UnitFailoverPrediction[],
@@ -27,11 +41,7 @@ export function withMissingProof(
   const hasProof = !mayPause && (fences || selfResetting.includes(lost));
   const [first, ...others] = hasProof ? [] : protectedResources(config);
   if (first === undefined) return predictions;
-  const unproven = resourcesNeedingProof(config);
-  const waiting = new Set(
-    units.filter(({ members }) => members.some(({ id }) => unproven.has(id)))
-      .map(({ name }) => name),
-  );
+  const waiting = unitsNeedingProof(config, units);
   const more = others.length > 1 ? ` and ${others.length} more` : others.map((id) => ` and ${id}`);
   const obstacle: FailoverObstacle = {
     node: null,

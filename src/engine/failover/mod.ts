@@ -9,4 +9,4 @@ export {
   isUnitUnableToFailOver,
 } from "./tracker.ts";
 export type { FailoverReadinessView, UnitFailoverPrediction } from "./view.ts";
-export { isMissingProof } from "./missing_proof.ts";
+export { isMissingProof, unitsNeedingProof } from "./missing_proof.ts";
