@@ -156,7 +156,14 @@ export const SUITES: readonly Suite[] = [
     cores: 0.8,
     testsBytes: true,
   },
-  { name: "stack", tier: "ci", files: ["system/hosts/stack"], ...HOSTS, cores: 0.8 },
+  {
+    name: "stack",
+    tier: "ci",
+    files: ["system/hosts/stack"],
+    ...HOSTS,
+    cores: 0.8,
+    testsBytes: true,
+  },
   {
     name: "upgrade",
     tier: "ci",
