@@ -45,6 +45,7 @@ class Cluster {
   hasCheck = false;
   /** More lines of cluster.toml, after those of the resource nginx. */
   toml = "";
+  agent = 'agent = "lsb:nginx"\npreflight = ["preflight"]';
   members: readonly string[] = ["nginx"];
   exclude: readonly string[] = [];
   /** The status of the units besides nginx. */
@@ -126,7 +127,7 @@ class Cluster {
       files: { "/dev/stdin": stdin },
       activeConfig: `[cluster]\nname = "shop"\n${TWO_NODES}[[node]]\nname = "n3"
 [[group]]\nname = "web"\nmembers = ${JSON.stringify(this.members)}
-[[resource]]\nname = "nginx"\nagent = "lsb:nginx"\npreflight = ["preflight"]
+[[resource]]\nname = "nginx"\n${this.agent}
 ${
   this.hasCheck
     ? `check = { command = ["/bin/sh", "-c", "! grep -s bad ${home}/loaded"], timeout = "60s" }`
@@ -219,6 +220,21 @@ test("restores a node whose preflight or reload fails, and stops", async (c) => 
   const { code, calls, output } = await c.deploy("nginx", "--yes", "--delete");
   assertEquals([code, calls, await c.files("n3")], [1, start, old], output);
   assertMatch(output, /n2: new files\n +n3: old files\n +n1: new files, not reloaded$/);
+});
+
+test("removes a database's file only after the server has started without it", async (c) => {
+  c.agent = 'agent = "systemd:mariadb"';
+  const systemctl = `#!/bin/sh
+case $* in *CanReload*) echo CanReload=no ;; *Timestamp*) cat "$HOME/started" ;; esac`;
+  await Deno.writeTextFile(`${c.root}/systemctl`, systemctl, { mode: 0o755 });
+  await c.on("n2", "mkdir conf/tuning; echo 1 >conf/tuning/size");
+  await c.on("n1", "date -ud '-1 minute' >started");
+  const refused = await c.deploy("nginx", "--yes", "--delete");
+  assertEquals([refused.code, await c.on("n2", "cat conf/tuning/size")], [1, "1\n"]);
+  assertMatch(refused.output, /Files not tested.* conf\/,.*hb restart nginx/);
+  await c.on("n1", "date -u >started");
+  const { code, output } = await c.deploy("nginx", "--yes", "--delete");
+  assertEquals([code, await c.on("n2", "ls conf")], [0, "main\n"], output);
 });
 
 test("changes nothing if this node's preflight fails, or another node is unfit", async (c) => {
