@@ -8,7 +8,7 @@
 import type { FenceAgentOperation } from "../../engine/fencing/mod.ts";
 import { type AgentMetadata, parseAgentMetadataXml } from "../../engine/executor/mod.ts";
 import { ok, refuse, type Result } from "../../base/mod.ts";
-import { type Millis, reservationKey } from "../../model/mod.ts";
+import { hideIpmiPassword, type Millis, reservationKey } from "../../model/mod.ts";
 import { runProgram } from "../../host/process/program.ts";
 import {
   fenceAgentEnv,
@@ -30,6 +30,7 @@ export interface FenceTraits {
   /** The agent's actions. Null if they are unknown, in which case every action is attempted. */
   readonly actions: readonly string[] | null;
   readonly canDisableTimeouts: boolean;
+  readonly runsIpmitool?: boolean;
   /** How the agent reboots by default: `onoff` or `cycle`. */
   readonly method?: string | null;
 }
@@ -103,6 +104,7 @@ function traitsIn({ parameters, actions }: AgentMetadata): FenceTraits {
     plug,
     actions: actions.length === 0 ? null : actions.map(({ name }) => name),
     canDisableTimeouts: names.includes("disable_timeout"),
+    runsIpmitool: names.includes("ipmitool_path") && names.includes("sudo_path"),
     method: parameters.find(({ name }) => name === "method")?.default,
   };
 }
@@ -121,6 +123,9 @@ export function buildFenceAgentCall(
   const isNamed = UNKNOWN_TRAITS.plug.some((option) => Object.hasOwn(device.params, option));
   const plugs = isNamed ? [] : traits.plug.map((option) => [option, fencePlugOf(operation)]);
   const ofTarget = target === null ? {} : { nodename: target, ...Object.fromEntries(plugs) };
+  const { params, env } = traits.runsIpmitool
+    ? hideIpmiPassword(device.params)
+    : { params: device.params, env: {} };
   const options = Object.entries<string>({
     ...ofTarget,
     ...name === "fence_scsi" && target !== null
@@ -129,12 +134,13 @@ export function buildFenceAgentCall(
     ...traits.canDisableTimeouts && !Object.keys(device.params).some(isTimeoutParam)
       ? { disable_timeout: "true" }
       : {},
-    ...device.params,
+    ...params,
     action: action.value,
   });
   const broken = options.find(([, value]) => value.includes("\n"));
   if (broken !== undefined) return refuse(`the value of ${broken[0]} has more than one line`);
-  return ok({ ...agentQuestion(name, host), input: linesOf(options) });
+  const call = agentQuestion(name, host);
+  return ok({ ...call, env: { ...call.env, ...env }, input: linesOf(options) });
 }
 
 /**

@@ -1,4 +1,5 @@
 /** Calls a fence agent on a node that may not have hb yet. */
+import { hideIpmiPassword } from "../../../model/mod.ts";
 import { type RootShellHost, sh } from "../../ssh/host.ts";
 import { type Device, lastLine, READ_PASSWORD } from "./method.ts";
 
@@ -9,13 +10,14 @@ export async function callAgent(
   params: Device["params"],
   password: string = "",
 ): Promise<void> {
-  const options = {
+  const given = {
     ...params,
     // As in the daemon's calls.
     disable_timeout: "true",
     // The password's file does not exist yet.
     ...params["password_script"] ? { password_script: "printenv HB_PASSWORD" } : {},
   };
+  const options = agent === "fence_ipmilan" ? hideIpmiPassword(given).params : given;
   const { status, stdout, stderr } = await host.shell.run(
     // The daemon has neither the administrator's proxy nor an SSH agent.
     sh`env -i PATH="$PATH" LANG=C.UTF-8 sh -c ${READ_PASSWORD + sh`timeout 60 ${agent}`}`,
