@@ -9,6 +9,7 @@ import type { FenceAgentOperation, FenceAgentResult } from "../../engine/fencing
 import { usesSbdFenceAgent } from "../../model/mod.ts";
 import type { FenceTraits } from "./agents.ts";
 import { failedFenceOutcome } from "./call.ts";
+import { migrationQueryOf } from "./libvirt.ts";
 
 type Call = (action: "status" | "off") => Promise<FenceAgentResult>;
 
@@ -17,13 +18,16 @@ type Call = (action: "status" | "off") => Promise<FenceAgentResult>;
  * without `reboot` cuts a path, such as a switch port, which must stay off.
  */
 export function switchesPower(
-  { device, action, target }: FenceAgentOperation,
+  operation: FenceAgentOperation,
   self: string,
   { actions, method }: FenceTraits,
 ): boolean {
+  const { device, action, target } = operation;
   const isCycle = (device.params["method"] ?? method)?.toLowerCase() === "cycle";
-  return (action === "off" || (action === "reboot" && !isCycle && target !== self)) &&
-    device.verify && !device.unfencing && !usesSbdFenceAgent(device) &&
+  if (action !== "off" && (action !== "reboot" || isCycle || target === self)) return false;
+  // libvirt's own reboot would start the old definition of a machine that has migrated.
+  if (migrationQueryOf(operation) !== null) return true;
+  return device.verify && !device.unfencing && !usesSbdFenceAgent(device) &&
     ["off", "status", "on", action].every((one) => actions?.includes(one));
 }
 

@@ -357,3 +357,27 @@ Deno.test("a plug in the parameters replaces hb's", () =>
     await runFenceOperation(fenceOperationFor(device, "off"), host);
     assertEquals((await calls(dir)).filter((one) => /^(plug|port)=/.test(one)), ["port=vm2"]);
   }));
+
+Deno.test("a machine that has migrated is not fenced, also without verify or meta-data", () =>
+  inDirectory(async (dir, host) => {
+    const agent = { kind: "fence", name: "fence_virsh" } as const;
+    for (const [verify, xml] of [[false, metadata(["plug"], ALL)], [true, "broken"]] as const) {
+      await Deno.writeTextFile(`${dir}/metadata`, xml);
+      await Deno.writeTextFile(
+        `${dir}/bin/fence_virsh`,
+        `#!/bin/sh
+case $(cat) in
+  *action=metadata*) cat ${dir}/metadata ;;
+  *--reason*) exit 0 ;;
+  *action=status*) exit 2 ;;
+esac`,
+        { mode: 0o755 },
+      );
+      const operation = fenceOperationFor({ ...fenceDeviceFor(agent), verify }, "reboot");
+      const result = await new Promise((resolve) =>
+        new FenceOperationRunner(host, (_, outcome) => resolve(outcome))
+          .run({ ...operation, isHypervisor: true })
+      );
+      assertEquals(result, { kind: "failed", why: "n2 has migrated to another hypervisor" });
+    }
+  }));
