@@ -10,7 +10,9 @@ import {
   instantAfter,
   type Millis,
   NEVER,
+  type NodeName,
 } from "../../model/mod.ts";
+import { machineOf } from "./fence_level.ts";
 import type { FenceAgentOperation, FenceCallVerdict } from "./fence_operation.ts";
 
 /**
@@ -45,8 +47,8 @@ export interface FenceDeviceQueue {
   monitorDueAt: Instant;
   state: FenceDeviceReport["state"];
   why: string;
-  /** Lasts until a monitor passes. */
-  isSelfOff: boolean;
+  /** The machine that the device reported as off for this running node, until a monitor passes. */
+  wrongMachine: string | null;
 }
 
 export const newFenceDeviceQueue = (
@@ -61,7 +63,7 @@ export const newFenceDeviceQueue = (
   monitorDueAt: firstMonitor(device, random, now),
   state: "unknown",
   why: "",
-  isSelfOff: false,
+  wrongMachine: null,
 });
 
 /**
@@ -81,21 +83,23 @@ const firstMonitor = (
 
 /**
  * Applies a new configuration to a device's queue. The device's health is reset only if its
- * definition has changed.
+ * definition has changed, and no longer names a wrong machine.
  */
 export function reconfigureFenceDeviceQueue(
   queue: FenceDeviceQueue,
   device: FenceDeviceConfig,
+  self: NodeName,
   random: Random,
   now: Instant,
 ): void {
   queue.isRemoved = false;
   if (JSON.stringify(queue.device) === JSON.stringify(device)) return;
   queue.device = device;
+  queue.monitorDueAt = firstMonitor(device, random, now);
+  if (queue.wrongMachine === machineOf(device, self)) return;
   queue.state = "unknown";
   queue.why = "";
-  queue.isSelfOff = false;
-  queue.monitorDueAt = firstMonitor(device, random, now);
+  queue.wrongMachine = null;
 }
 
 /** Creates the call for `task`, or a monitor of the device if `task` is null. */
@@ -134,6 +138,7 @@ export function newFenceDeviceCall(
  */
 export function updateFenceDeviceHealth(
   queue: FenceDeviceQueue,
+  self: NodeName,
   isMonitor: boolean,
   { good, why, isSelfOff }: FenceCallVerdict,
   now: Instant,
@@ -145,7 +150,8 @@ export function updateFenceDeviceHealth(
   }
   const { name: device, monitor } = queue.device;
   if (isMonitor) {
-    queue.isSelfOff = isSelfOff ?? (queue.isSelfOff && !good);
+    if (isSelfOff) queue.wrongMachine = machineOf(queue.device, self);
+    else if (good) queue.wrongMachine = null;
     queue.monitorDueAt = monitor === 0
       ? NEVER
       : instantAfter(now, good ? monitor : Math.min(monitor, MONITOR_FAILED));

@@ -30,7 +30,7 @@ import {
   reconfigureFenceDeviceQueue,
   updateFenceDeviceHealth,
 } from "./device_queue.ts";
-import { isFenceDeviceCalledViaAgent, isOnlyHypervisor, machineOf } from "./fence_level.ts";
+import { isFenceDeviceCalledViaAgent, isOnlyHypervisor } from "./fence_level.ts";
 import {
   type FenceAgentResult,
   type FenceCallVerdict,
@@ -86,7 +86,7 @@ export class FenceExecutor {
       const line = this.#queues.get(device.name);
       if (line === undefined) {
         this.#queues.set(device.name, newFenceDeviceQueue(device, this.random, now));
-      } else reconfigureFenceDeviceQueue(line, device, this.random, now);
+      } else reconfigureFenceDeviceQueue(line, device, this.self, this.random, now);
     }
     this.#report = null;
   }
@@ -109,13 +109,13 @@ export class FenceExecutor {
     return {
       attempts: this.#attempts.all,
       devices: [...this.#queues.values()].filter(({ isRemoved }) => !isRemoved)
-        .map(({ device, state, why, isSelfOff }) =>
+        .map(({ device, state, why, wrongMachine }) =>
           this.unfencer.healthOf(device.name) ??
             {
               device: device.name,
               state,
               why,
-              ...isSelfOff && { wrongMachine: machineOf(device, this.self) },
+              ...wrongMachine !== null && { wrongMachine },
             }
         ),
       ...this.unfencer.isConfigured ? { unfencing: this.unfencer.report } : {},
@@ -224,7 +224,7 @@ export class FenceExecutor {
       this.unfencer.check(now);
     } else if (task !== null) this.#end(task.id, judgement, took);
     if (queue.isRemoved) return this.#remove(queue);
-    const event = updateFenceDeviceHealth(queue, task === null, judgement, now);
+    const event = updateFenceDeviceHealth(queue, this.self, task === null, judgement, now);
     if (event !== null) this.#effects.emit(event);
     this.#report = null;
     this.#startNext(queue, now);

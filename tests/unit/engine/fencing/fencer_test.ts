@@ -1,6 +1,6 @@
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
-import { asInstant } from "../../../../src/model/mod.ts";
+import { asInstant, DEFAULT_FENCING_CONFIG } from "../../../../src/model/mod.ts";
 import {
   device,
   done,
@@ -464,5 +464,22 @@ Deno.test("a corrected device fences a node that can no longer report the correc
   cluster.run(15_000).needs = [need(n2)];
   assertEquals(cluster.run(30_000).results, []);
   devices[0] = { ...devices[0]!, targets: { ...devices[0]!.targets, [n2]: "new-machine" } };
+  assert(cluster.run(70_000).results.length > 0);
+});
+
+Deno.test("an edit that keeps the machine keeps the finding that it is the wrong one", () => {
+  const devices = [device("libvirt", { monitor: 60_000 })];
+  const cluster = new FencingSimulation(devices, (one, by) => by === n2 ? isOff() : works(one, by));
+  cluster.run(15_000);
+  const executor = cluster.executors.get(n2)!;
+  const edit = (changes: object) => {
+    devices[0] = { ...devices[0]!, ...changes };
+    executor.configure({ ...DEFAULT_FENCING_CONFIG, devices }, cluster.now);
+    return executor.report.devices[0]!.state;
+  };
+  assertEquals(edit({ monitor: 0 }), "failed");
+  cluster.needs = [need(n2)];
+  assertEquals(cluster.run(30_000).results, []);
+  assertEquals(edit({ targets: { ...devices[0]!.targets, [n2]: "new-machine" } }), "unknown");
   assert(cluster.run(70_000).results.length > 0);
 });
