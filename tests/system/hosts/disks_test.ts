@@ -252,6 +252,18 @@ hostScenario("a disk that a unit requires is never mounted twice", {}, async (ho
     assertEquals(mounters(), "n1");
   });
 
+  await step("a job that begins while the disk is freed finds no empty mount point", async () => {
+    await n1.shell(`mkdir -p ${UNITS}/mirror.service.d
+      printf '[Service]\\nExecStartPre=/bin/sleep 3\\n' >${UNITS}/mirror.service.d/slow.conf
+      systemctl daemon-reload
+      systemd-run -p Type=notify -p NotifyAccess=all sh -c 'cd /srv/data; systemd-notify --ready
+        trap "" TERM; (trap - TERM; exec sleep 999); systemctl start --no-block mirror'`);
+    await n1.shell(`hb move ${GROUP_NAME} n2 --force`);
+    await n1.shell("while systemctl show -p Job mirror | grep -q '=[1-9]'; do sleep 0.2; done");
+    assertEquals([mounters(), await isMirrorErased(n1)], ["n2", false]);
+    await move("n1");
+  });
+
   await step("a second mount is critical, and refuses a move", async () => {
     await n2.shell("mount /dev/san /mnt");
     await status(/^CLUSTER CRIT.*Disk mounted twice: n1 and n2/);

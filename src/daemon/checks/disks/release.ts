@@ -24,6 +24,8 @@ export interface Release {
    * Filesystem would spend its whole timeout on a user that restarts, or that it cannot find.
    */
   readonly isAgentFirst: boolean;
+  /** systemd must do the unmount. */
+  readonly isUnit: boolean;
   readonly stop: () => Promise<RawAgentRunResult>;
   readonly isStopped: (outcome: RawAgentRunResult) => boolean;
 }
@@ -48,7 +50,7 @@ export async function isFree(device: string): Promise<boolean> {
 }
 
 export async function release(
-  { target, grace, timeout, isAgentFirst, stop, isStopped }: Release,
+  { target, grace, timeout, isAgentFirst, isUnit, stop, isStopped }: Release,
   ask: AskKernel,
   log: (text: string) => void,
 ): Promise<Released> {
@@ -57,7 +59,7 @@ export async function release(
   const first = isAgentFirst ? await stop() : null;
   if (first !== null && await isDone(first)) return { outcome: first, left: null };
   const limit = Math.max(timeout, (grace ?? 0) + 2 * PATIENCE);
-  const answers = await ask({ kind: "free", target, grace }, limit);
+  const answers = await ask({ kind: "free", target, grace, isUnit }, limit);
   for (const one of answers) if (one.kind === "log") log(`Freeing ${target.path}: ${one.text}`);
   const finding = answers.find((one) => one.kind === "finding");
   if (finding?.isClaimed) return { outcome: first, left: finding };

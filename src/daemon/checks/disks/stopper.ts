@@ -190,8 +190,9 @@ export class DiskStopper {
       this.watch.ask(request, limit, this.#tracker(resource, limit));
     const isAgentFirst = resource.agent.class === "systemd" || isDiskAgent(resource.agent) ||
       SIGNAL_PARAMS.some((name) => name in resource.params);
+    const isUnit = resource.agent.class === "systemd" || Boolean(disk?.mount.unit);
     const released = await release(
-      { target, grace, timeout, isAgentFirst, stop, isStopped },
+      { target, grace, timeout, isAgentFirst, isUnit, stop, isStopped },
       ask,
       this.log,
     );

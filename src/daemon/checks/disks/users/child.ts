@@ -1,6 +1,7 @@
 /** The child process that `format.ts` describes. */
 import { isWithin, toEscapedJson } from "../../../../base/mod.ts";
 import { readText } from "../../../../host/file/text_file.ts";
+import { runHostUtility } from "../../../../host/process/run_tool.ts";
 import { bootNow } from "../../../../host/system/clock.ts";
 import { cString, lastSystemError, libc } from "../../../../host/system/libc.ts";
 import { awaitWithTimeout } from "../../../../host/system/time_limit.ts";
@@ -12,6 +13,7 @@ import {
   type Finding,
   PATIENCE,
   REQUEST,
+  type Request,
   type Target,
   type User,
 } from "./format.ts";
@@ -20,6 +22,8 @@ import { findUsers } from "./processes.ts";
 import { namesIn, textOf } from "./procfs.ts";
 
 const POLL: Millis = 30;
+/** At a shutdown, the stop job can wait for hb. */
+const SYSTEMD_PATIENCE: Millis = 3000;
 const MAX_USERS = 200;
 const MAX_MOUNTS = 5;
 
@@ -30,7 +34,7 @@ export async function serveDiskRequest(print: (line: string) => void): Promise<b
   if (request === null) return false;
   const answer = (one: Answer): void => print(toEscapedJson(one));
   if (request.kind === "free") {
-    await free(request.target, request.grace, (text) => answer({ kind: "log", text }));
+    await free(request, (text) => answer({ kind: "log", text }));
   }
   const namespaces = readNamespaces();
   for (const target of request.kind === "free" ? [request.target] : request.targets) {
@@ -69,11 +73,11 @@ function isClaimed({ device }: Target, { mounts }: Selection): boolean {
 }
 
 async function free(
-  target: Target,
-  grace: Millis | null,
+  { target, grace, isUnit }: Extract<Request, { kind: "free" }>,
   log: (text: string) => void,
 ): Promise<void> {
   const began = bootNow();
+  let systemdLeft = isUnit ? SYSTEMD_PATIENCE : 0;
   const sent = new Set<string>();
   const signal = (user: User, name: "SIGTERM" | "SIGKILL"): void => {
     if (sent.has(`${user.pid} ${name}`) || [1, Deno.ppid, Deno.pid].includes(user.pid)) return;
@@ -97,9 +101,18 @@ async function free(
     for (
       const [namespace, mounts] of users.length === 0 || isOver ? nextStage(target, selection) : []
     ) {
-      for (const { path } of unmount(namespace, mounts, selection)) {
+      // Until systemd notices an unmount, it starts the units that require the mount, such as a
+      // mirror job, on the empty directory. Its own stop ends them first.
+      const own = systemdLeft > 0 && namespace.isOwn &&
+        mounts.find(({ path }) => path === target.path);
+      const direct = mounts.filter((one) => one !== own);
+      for (const { path } of unmount(namespace, direct, selection)) {
         log(`unmounted ${describeMount(path, namespace)}`);
       }
+      if (!own) continue;
+      const asked = bootNow();
+      await runHostUtility(["systemctl", "stop", "--", own.path], systemdLeft);
+      systemdLeft -= POLL + millisBetween(asked, bootNow());
     }
     await awaitWithTimeout(POLL, new Promise<never>(() => {}));
   }

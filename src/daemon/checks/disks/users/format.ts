@@ -16,8 +16,14 @@ export interface Target extends Infer<typeof TARGET> {}
 
 export const REQUEST = v.variant("kind", [
   v.object({ kind: v.literal("inspect"), targets: v.array(TARGET) }),
-  /** `grace` is the time between SIGTERM and SIGKILL. With null, no process gets a signal. */
-  v.object({ kind: v.literal("free"), target: TARGET, grace: v.nullable(v.number()) }),
+  v.object({
+    kind: v.literal("free"),
+    target: TARGET,
+    /** The time between SIGTERM and SIGKILL. With null, no process gets a signal. */
+    grace: v.nullable(v.number()),
+    /** The mount point is a unit of systemd, which other units can require. */
+    isUnit: v.optional(v.boolean()),
+  }),
 ]);
 export type Request = v.InferOutput<typeof REQUEST>;
 
