@@ -26,8 +26,7 @@ export const CONDITION_MESSAGES: Readonly<Record<ConditionCode, Explanation>> = 
   ],
   stopping_resources: [
     ["Stopping resources"],
-    "The node may no longer run resources, usually because it lost quorum. `hb history` " +
-    "gives the cause.",
+    "The node has usually lost quorum. See `hb history`.",
   ],
   daemon_stalled: [
     ["Daemon stalled"],
@@ -35,17 +34,17 @@ export const CONDITION_MESSAGES: Readonly<Record<ConditionCode, Explanation>> = 
   ],
   incompatible_versions: [
     ["Incompatible versions"],
-    "A node is too old for this version. [Upgrade](../operate/upgrade.md) it to the version that the message names.",
+    "[Upgrade](../operate/upgrade.md) the old node to the named version.",
   ],
   mixed_versions: [["MIXED-VERSION"], "Finish the [rolling upgrade](../operate/upgrade.md)."],
   waiting_for_peers: [
     ["Waiting for peers"],
-    "The daemon has just started, and waits for at most `initdead`.",
+    "A new daemon waits for at most `initdead`.",
   ],
   shutting_down: [["hb is stopping"], "The node hands over its resources. Wait for their stops."],
   quorum_pending: [
     ["Quorum pending"],
-    "A node has just joined, and the majority elects a DC. This normally takes milliseconds.",
+    "The majority is electing a DC, normally for milliseconds.",
   ],
   no_dc: [["No DC"], "Nothing starts or moves. If it lasts, check the links between all nodes."],
   quorum_overridden: [
@@ -55,17 +54,16 @@ export const CONDITION_MESSAGES: Readonly<Record<ConditionCode, Explanation>> = 
   ],
   node_unreachable: [
     ["Node declared dead", "Node unreachable"],
-    "No heartbeat arrived for `deadtime`. If the peer was running, check the links or raise " +
-    "`deadtime`.",
+    "If the peer was running, check the links or raise `deadtime`.",
   ],
   node_never_seen: [
     ["Node never seen"],
-    "No heartbeat has arrived since hb started. Check the " +
-    "[firewall and keys](../operate/troubleshooting.md#nodes-show-each-other-as-offline).",
+    "Check the [firewall and " +
+    "keys](../operate/troubleshooting.md#nodes-show-each-other-as-offline).",
   ],
   late_heartbeat: [
     ["Late heartbeat"],
-    "No heartbeat arrived for `warntime`. Check for packet loss and for load on the peer.",
+    "`warntime` has passed. Check for packet loss and load.",
   ],
   deadtime_exceeded: [
     ["Deadtime exceeded"],
@@ -100,7 +98,7 @@ export const CONDITION_MESSAGES: Readonly<Record<ConditionCode, Explanation>> = 
   ],
   reports_missing: [
     ["Resource reports missing"],
-    "The network drops many packets, or all large ones. Raise the path MTU to at least 1280.",
+    "Check for packet loss, and for a path MTU below 1280.",
   ],
   packets_rejected: [["Packets rejected"], "The keys differ, or another cluster uses this port."],
 
@@ -112,12 +110,12 @@ export const CONDITION_MESSAGES: Readonly<Record<ConditionCode, Explanation>> = 
   ],
   split_brain_occurred: [
     ["Split brain occurred"],
-    "A [split brain](../operate/split-brain.md#after-a-split-brain) has ended. Check your " +
-    "data, then run `hb acknowledge`.",
+    "[Check your data](../operate/split-brain.md#after-a-split-brain), then run `hb " +
+    "acknowledge`.",
   ],
   service_failed: [
     ["Service failed"],
-    "A stateless service has failed on every online node. Fix the cause, then run `hb cleanup RESOURCE`.",
+    "A stateless service has failed everywhere. Fix it, then run `hb cleanup RESOURCE`.",
   ],
   not_running: [
     ["is not fully running on any node"],
@@ -126,11 +124,11 @@ export const CONDITION_MESSAGES: Readonly<Record<ConditionCode, Explanation>> = 
   ],
   stopped_by_reboot: [
     ["Stopped by a reboot"],
-    "hb starts nothing during maintenance, not even after a reboot. End the maintenance.",
+    "hb starts nothing during maintenance. End it.",
   ],
   not_probed: [
     ["Resource not probed yet"],
-    "A daemon has just started, and the resource may be running. Wait for the probes.",
+    "The resource may be running. Wait for the new daemon's probes.",
   ],
   resource_blocked: [["Resource blocked"], "Apply the message's remedy."],
   stop_failed: [
@@ -140,8 +138,7 @@ export const CONDITION_MESSAGES: Readonly<Record<ConditionCode, Explanation>> = 
   ],
   check_failing_everywhere: [
     ["It passes on no node"],
-    "The resource keeps running, but clients are probably not served. Fix the service or its " +
-    "check.",
+    "The resource keeps running. Fix the service or its check.",
   ],
   check_failing: [
     ["Health check failed", "Health check fails often"],
@@ -149,16 +146,15 @@ export const CONDITION_MESSAGES: Readonly<Record<ConditionCode, Explanation>> = 
   ],
   instance_recovering: [
     ["Instance not recovered yet"],
-    "hb is restarting a failed instance of a clone or stateless service. Find the cause in " +
-    "the log.",
+    "hb is restarting a failed instance. The log has the cause.",
   ],
   check_cannot_run: [
     ["Cannot run health check"],
-    "The service runs unchecked. Fix the cause in the message, such as a missing program.",
+    "The service runs unchecked. Fix the named cause.",
   ],
   external_check_failed: [
     ["External health check failed"],
-    "Another node cannot reach the service. Check the firewall on the active node.",
+    "A peer cannot reach the service. Check the active node's firewall.",
   ],
   certificate_expiring: [
     ["Certificate expires soon"],
@@ -176,7 +172,7 @@ export const CONDITION_MESSAGES: Readonly<Record<ConditionCode, Explanation>> = 
   ],
   vip_prefix_too_wide: [
     ["Virtual IP prefix too wide"],
-    "Run the command in the message. See [prefix length](../operate/virtual-ips.md#prefix-length).",
+    "Run the printed command. See [prefix length](../operate/virtual-ips.md#prefix-length).",
   ],
   disk_mounted_twice: [
     ["Disk mounted twice"],
@@ -185,26 +181,25 @@ export const CONDITION_MESSAGES: Readonly<Record<ConditionCode, Explanation>> = 
   ],
   disk_busy: [
     ["Disk busy"],
-    "A stop [could not free the disk](../operate/readiness.md#a-busy-disk), so the service stays " +
-    "on its node. Remove the disk's users, and run the command in the message.",
+    "A stop [could not free the disk](../operate/readiness.md#a-busy-disk), so the service " +
+    "stays. End the disk's users, and run the printed command.",
   ],
   disk_unmanaged: [
     ["Disk not managed"],
-    "A service's [disk stays mounted](../operate/readiness.md#a-mount-is-no-resource) after its " +
-    "stop, so the service cannot move. Run the command in the message.",
+    "A service's [disk stays mounted](../operate/readiness.md#a-mount-is-no-resource) after " +
+    "its stop, so the service cannot move. Run the printed command.",
   ],
   stray_resource: [
     ["active outside of hb", "Unit enabled", "Activation unit active"],
-    "Run the command in the message. See [Resources outside of hb](../operate/strays.md).",
+    "Run the printed command. See [Resources outside of hb](../operate/strays.md).",
   ],
   draining: [
     ["Draining"],
-    "Open connections are [finishing](../operate/draining.md) on the node that a virtual IP " +
-    "has left. Wait.",
+    "Open connections are [finishing](../operate/draining.md) on the old node.",
   ],
   resource_warning: [
     ["Resource warning"],
-    "Fix the named problem, such as an agent that cannot be executed. It is not a failure.",
+    "Fix the named problem. It is not a failure.",
   ],
   resource_state_unknown: [
     ["Unknown resource state on"],
@@ -221,18 +216,17 @@ export const CONDITION_MESSAGES: Readonly<Record<ConditionCode, Explanation>> = 
   ],
   test_unfinished: [
     ["Test not finished"],
-    "A [readiness test](../operate/readiness.md) or a comparison ended in an error or a timeout. " +
-    "Fix the named cause.",
+    "A [readiness test](../operate/readiness.md) or a comparison failed to run. Fix the named " +
+    "cause.",
   ],
   port_closed: [
     ["Firewall port closed"],
     "firewalld [closes a port of the service](../operate/readiness.md#closed-ports) on one " +
-    "node. Run the command in the message.",
+    "node. Run the printed command.",
   ],
   files_differ: [
     ["Files differ"],
-    "A [listed file](../operate/readiness.md#files) differs between nodes. Run `hb deploy`, " +
-    "or add it to `compare_exclude`.",
+    "Run `hb deploy`, or add the [file](../operate/readiness.md#files) to `compare_exclude`.",
   ],
   site_fails: [
     ["Site fails"],
@@ -240,7 +234,7 @@ export const CONDITION_MESSAGES: Readonly<Record<ConditionCode, Explanation>> = 
   ],
   route_missing: [
     ["Default route missing"],
-    "Another node has a default route, so this one would serve only its own subnets. Add the route.",
+    "The node would serve only its own subnets. Add the route.",
   ],
   files_not_loaded: [
     ["Files not loaded"],
@@ -254,8 +248,8 @@ export const CONDITION_MESSAGES: Readonly<Record<ConditionCode, Explanation>> = 
   deployment_pending: [["Deployment pending"]],
   failover_suspended: [
     ["Failover suspended"],
-    "A service is unmanaged or in [maintenance](../operate/maintenance.md). Run the printed " +
-    "command when the work is done.",
+    "A service is unmanaged or in [maintenance](../operate/maintenance.md). Afterwards, run " +
+    "the printed command.",
   ],
   deployment_missed: [
     ["Deployment missed"],
@@ -279,7 +273,7 @@ export const CONDITION_MESSAGES: Readonly<Record<ConditionCode, Explanation>> = 
   ],
   failover_config_mismatch: [
     ["Failover not possible"],
-    "The nodes' files differ, which prevents a failover. Make them identical.",
+    "The nodes' files differ. Make them identical.",
   ],
   failover_unknown: [["Failover readiness unknown"], "The assessment takes a few seconds."],
   replication_broken: [
@@ -309,7 +303,8 @@ export const CONDITION_MESSAGES: Readonly<Record<ConditionCode, Explanation>> = 
   ],
   commits_waiting: [
     ["Commits waiting"],
-    "A PostgreSQL primary [waits for its standby](../operate/postgresql.md#a-lost-standby). Run the command in the message.",
+    "A PostgreSQL primary [waits for its standby](../operate/postgresql.md#a-lost-standby). " +
+    "Run the printed command.",
   ],
   database_full: [["Database full"]],
   database_limit_lowered: [
@@ -397,11 +392,11 @@ export const CONDITION_MESSAGES: Readonly<Record<ConditionCode, Explanation>> = 
   ],
   config_not_loaded: [
     ["Configuration file not loaded"],
-    "`cluster.toml` has changed on disk. Review it with `hb config diff`, then reload.",
+    "Review the edit with `hb config diff`, then reload.",
   ],
   config_not_installed: [
     ["not installed on"],
-    "The node could not install a revision of `cluster.toml`. Fix the named cause.",
+    "A node lacks the revision. Fix the named cause.",
   ],
   config_not_committed: [
     ["Configuration not committed"],
@@ -410,8 +405,7 @@ export const CONDITION_MESSAGES: Readonly<Record<ConditionCode, Explanation>> = 
   ],
   config_commit_pending: [
     ["Configuration not committed"],
-    "All nodes are online, but have not committed the reloaded file. Reload the same file on " +
-    "all of them.",
+    "Reload the same file on all nodes.",
   ],
   config_discarded: [
     ["Configuration change discarded"],
@@ -433,8 +427,8 @@ export const CONDITION_MESSAGES: Readonly<Record<ConditionCode, Explanation>> = 
   ],
   state_not_saved: [
     ["Cannot save the state"],
-    "`/var/lib/hb` is [full or read-only](../operate/troubleshooting.md#full-disk) on this " +
-    "node, or on the named one. Failover still works, except for DRBD.",
+    "`/var/lib/hb` is [full or read-only](../operate/troubleshooting.md#full-disk) on a node. " +
+    "Failover still works, except for DRBD.",
   ],
   program_crashing: [
     ["Program keeps exiting"],
@@ -468,7 +462,7 @@ export const CONDITION_MESSAGES: Readonly<Record<ConditionCode, Explanation>> = 
   node_maintenance: [["Node in maintenance"]],
   node_standby: [
     ["Node in standby"],
-    "The standby has a time limit. End it earlier with `hb online NODE`.",
+    "End this timed standby with `hb online NODE`.",
   ],
   resource_banned: [["Resource banned"]],
   resource_moved: [
@@ -488,9 +482,9 @@ export const MESSAGES_WITHOUT_CODE: readonly Required<Explanation>[] = [
   ],
   [
     ["High load", "Node stalled"],
-    "The host was overloaded or paused. Reduce the load or raise `deadtime`.",
+    "Reduce the load or raise `deadtime`.",
   ],
-  [["Duplicate node name"], "Two hosts use one name. Stop hb on the second host."],
+  [["Duplicate node name"], "Stop hb on the second host."],
   [
     ["Snapshot rollback or cloned VM detected"],
     "The node stops its resources and rejoins. Shut down any copy of it.",
@@ -503,8 +497,7 @@ export const MESSAGES_WITHOUT_CODE: readonly Required<Explanation>[] = [
   ],
   [
     ["Cannot add route"],
-    "The address runs without that [route](../operate/virtual-ips.md#routes). Check its " +
-    "gateway and interface.",
+    "Check the [route's](../operate/virtual-ips.md#routes) gateway and interface.",
   ],
   [
     ["Draining failed", "Draining unavailable"],
@@ -545,7 +538,7 @@ export const MESSAGES_WITHOUT_CODE: readonly Required<Explanation>[] = [
   ],
   [
     ["Stopping all managed resources"],
-    "The daemon cannot restart. The surrounding log lines give the reason.",
+    "The daemon cannot restart. The log has the reason.",
   ],
   [["Cannot stop resources"], "Stop them manually now, because another node may start them."],
   [["Fencing failed"], "Run `hb fence test DEVICE`. hb keeps retrying."],

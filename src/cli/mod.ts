@@ -44,11 +44,8 @@ const help: Command = {
   name: "help",
   operands: "[COMMAND] [KEY]",
   summary: "List all commands, or describe one command",
-  details:
-    "hb help config also describes every key of cluster.toml. Add KEY to see only one key or\n" +
-    "table.",
+  details: "hb help config describes the keys of cluster.toml, or only KEY.",
   examples: [
-    { args: "move", purpose: "Describe hb move" },
     { args: "config deadtime", purpose: "Describe the configuration key deadtime" },
   ],
   options: [],

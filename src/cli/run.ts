@@ -7,17 +7,11 @@ export const runDaemonCommand: Command = {
   name: "run",
   operands: "",
   summary: "Run the daemon in the foreground",
-  details:
-    "systemd normally runs this command. On SIGTERM, the daemon moves its resources to other\n" +
-    "nodes and exits. On SIGHUP, it reloads the configuration.\n\n" +
-    "If the daemon is killed, its resources keep running, and it resumes managing them when\n" +
-    "it restarts. After such an unclean exit, hb uses the saved configuration if the file has\n" +
-    "errors, and stops the resources if it cannot start at all.\n\n" +
-    "--cleanup stops the resources of a killed daemon and exits. In handover mode, hb joins\n" +
-    "the cluster and then leaves it cleanly. In local mode, it does not contact other nodes.\n" +
-    "hb-cleanup.service runs both modes after hb.service has stopped.\n\n" +
-    "The control socket defaults to $HB_SOCKET, then $RUNTIME_DIRECTORY/hb.sock, then\n" +
-    "/run/hb/hb.sock.",
+  details: "On SIGTERM, the daemon hands over its resources and exits. On SIGHUP, it reloads.\n\n" +
+    "If it is killed, its resources keep running. The next daemon adopts them, with the saved\n" +
+    "configuration if the file has errors, or stops them if it cannot start.\n\n" +
+    "--cleanup handover joins the cluster and leaves it cleanly; local contacts no other node.\n" +
+    "The socket defaults to $HB_SOCKET, $RUNTIME_DIRECTORY/hb.sock or /run/hb/hb.sock.",
   examples: [{ args: "--config cluster.toml", purpose: "Run the daemon without systemd" }],
   options: [
     { name: "config", value: "FILE", help: `Configuration file (default: ${DEFAULT_CONFIG_PATH})` },

@@ -29,9 +29,8 @@ export const toolCommand: Command = {
   summary: "Emulate a Pacemaker or Heartbeat command",
   details:
     "Options, output and exit statuses match Pacemaker 2.1, Heartbeat 3 and crmsh 4 for the\n" +
-    "features that hb supports. Resource agents that the daemon runs find these commands on\n" +
-    "their PATH. hb install links Pacemaker's commands into /usr/sbin if the originals are not\n" +
-    "installed. You can also create a symlink to hb for one command or for all:\n\n" +
+    "supported features. hb install links Pacemaker's commands into /usr/sbin if the originals\n" +
+    "are absent. You can also create symlinks yourself:\n\n" +
     "  ln -s $(command -v hb) /usr/local/sbin/crm_mon\n" +
     "  for name in $(hb tool --names); do ln -s $(command -v hb) /usr/local/sbin/$name; done\n\n" +
     "NAME is one of:\n" +

@@ -38,12 +38,9 @@ export const agentCommand: Command = {
     "  meta AGENT                    Show the metadata of hb:vip or an OCF agent.\n" +
     "  validate AGENT [NAME=VALUE…]  Check that an OCF agent accepts the parameters on this host.\n" +
     "  test AGENT [NAME=VALUE…]      Validate the parameters, if supported, and run a probe.\n\n" +
-    "Write AGENT as in cluster.toml, for example lsb:nginx. OCF metadata lists the agent's\n" +
-    "parameters, actions and timeouts.\n\n" +
-    "test --cycle really starts the resource twice and stops it twice, and checks its status\n" +
-    "after each step. This is the ClusterLabs compliance test for init scripts. hb refuses to\n" +
-    "run the cycle if the resource is already running. The test also fails if a process that a\n" +
-    "start created survives the stops. hb names that process, but does not end it.",
+    "Write AGENT as in cluster.toml. test --cycle really starts and stops the resource twice,\n" +
+    "and refuses one that is running. It fails if a process survives the stops, but does not\n" +
+    "end it.",
   examples: [
     { args: "meta ocf:heartbeat:Filesystem", purpose: "Show the parameters of an agent" },
     { args: "test systemd:nginx --cycle", purpose: "Check that nginx starts and stops correctly" },

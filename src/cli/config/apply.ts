@@ -12,23 +12,18 @@ import { readConfigSource } from "../config_file.ts";
 import { ExitCode } from "../exit_code.ts";
 
 const HOW =
-  "Every online node validates the file first, and tries each new or changed health check\n" +
-  "against the resources that it runs. If any node rejects the file, nothing changes.\n" +
-  "Otherwise, each node saves its cluster.toml as cluster.toml.old, installs the new file\n" +
-  "and loads it. Unchanged resources are not affected. An offline node receives the file\n" +
-  "when it rejoins. This command requires root because the file specifies commands to run.";
+  "This command requires root. Every online node validates the file and tries any changed\n" +
+  "health check, then installs it and keeps cluster.toml.old. Unchanged resources are not\n" +
+  "affected. An offline node receives the file when it rejoins.";
 
 export const applyCommand: Command = {
   name: "apply",
   operands: "FILE",
   summary: "Apply a cluster.toml to all nodes, or to none if one rejects it",
   details: `${HOW}\n\n` +
-    "If the file is already active, hb reports that and changes nothing.\n\n" +
-    "If most nodes are lost permanently, power them off and run hb fence confirm for each.\n" +
-    "Then apply a file that lists only the remaining nodes, with --without-quorum. If the\n" +
-    "lost nodes are still running, or start again, this causes a split brain.",
+    "Before --without-quorum, power the lost nodes off and run hb fence confirm for each. If\n" +
+    "they still run, or start again, this causes a split brain.",
   examples: [
-    { args: "new.toml --dry-run", purpose: "Preview the changes" },
     { args: "new.toml", purpose: "Apply the file to all nodes" },
   ],
   options: [
@@ -73,16 +68,15 @@ export const setConfigValueCommand: Command = {
   operands: "PATH [VALUE]",
   takesScores: true,
   summary: "Change one value in cluster.toml on all nodes",
-  details: "PATH is TABLE.KEY, such as defaults.stickiness, or TABLE.NAME.KEY, such as\n" +
-    "resource.nginx.monitor or resource.vip.params.address. hb preserves the file's comments\n" +
-    "and order, and distributes the edited file in the same way as hb apply.\n\n" +
+  details:
+    "PATH is TABLE.KEY or TABLE.NAME.KEY, as in resource.vip.params.address. hb preserves the\n" +
+    "file's comments and order.\n\n" +
     HOW,
   examples: [
     { args: "resource.nginx.monitor 5s", purpose: "Monitor nginx every 5 seconds" },
-    { args: "defaults.stickiness --unset", purpose: "Restore the default stickiness" },
   ],
   options: [
-    { name: "unset", help: "Remove the key so that its default applies" },
+    { name: "unset", help: "Restore the key's default" },
     ...CONFIG_CHANGE_OPTIONS,
   ],
   run: async (given, io) => {

@@ -9,7 +9,7 @@ import { ExitCode } from "../exit_code.ts";
 
 export const SHOW_SECRETS_OPTION: CommandOption = {
   name: "secrets",
-  help: "Print secrets instead of redacting them",
+  help: "Do not redact secrets",
 };
 
 export const configCommand: Command = {
@@ -17,13 +17,8 @@ export const configCommand: Command = {
   operands: "",
   summary: "Print the active configuration, including all defaults",
   details:
-    "The output has the format of cluster.toml. Passwords and other agent secrets appear as\n" +
-    "****.\n\n" +
-    "A change that affects quorum waits for the other nodes, and hb status shows it as\n" +
-    "pending. To print a file that is not active, run hb check FILE --print.\n\n" +
-    "See also hb config edit, hb config history, hb config diff and hb config rollback.\n\n" +
-    "hb help config KEY describes one key. hb help config and man cluster.toml describe all\n" +
-    "keys.",
+    "hb status shows any pending change. To print another file, run hb check FILE --print.\n" +
+    "hb help config KEY and man cluster.toml describe the keys.",
   examples: [{ args: "", purpose: "Print the configuration with secrets redacted" }],
   options: [SHOW_SECRETS_OPTION, CONTROL_SOCKET_OPTION],
   run: async (given, io) => {

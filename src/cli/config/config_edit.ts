@@ -17,12 +17,9 @@ export const configEditCommand: Command = {
   name: "config edit",
   operands: "",
   summary: "Edit the active configuration and apply it to all nodes",
-  details:
-    "hb opens a private copy in $VISUAL, $EDITOR or vi. It validates the result and prints the\n" +
-    "differences and the resulting actions. On a terminal, it offers to reopen an invalid file\n" +
-    "and asks for confirmation. Then it applies the file in the same way as hb apply.\n\n" +
-    "hb refuses the edit if the configuration changed in the meantime. If an edit is not\n" +
-    "applied, hb keeps your file and prints its path.",
+  details: "hb opens a private copy in $VISUAL, $EDITOR or vi, shows the resulting actions, and\n" +
+    "continues as hb apply does. It refuses the edit if the configuration has changed\n" +
+    "meanwhile, and keeps an unapplied file.",
   examples: [{ args: "", purpose: "Edit the configuration" }],
   options: [
     { name: "yes", help: "Apply the edit without confirmation" },

@@ -28,9 +28,7 @@ export const configHistoryCommand: Command = {
   name: "config history",
   operands: "",
   summary: "List the configuration revisions, with author and time",
-  details:
-    "Each node stores the last 100 revisions that it loaded, up to 16 MiB. The list starts with\n" +
-    "the oldest and names the revisions that this node lacks, for example because it was offline.",
+  details: "Each node stores the last 100 revisions that it loaded, up to 16 MiB.",
   examples: [{ args: "", purpose: "Show who changed the configuration, and when" }],
   options: [{ name: "json", help: "Print the history as JSON" }, CONTROL_SOCKET_OPTION],
   run: async (given, io) => {
@@ -77,14 +75,10 @@ export const configDiffCommand: Command = {
   operands: "[REV [REV]]",
   summary: "Compare revisions, the active configuration or the file",
   details:
-    'REV is a revision from hb config history, "active", or "file" for this node\'s cluster.toml.\n' +
-    "With one REV, hb compares it with the active configuration. With none, hb compares the\n" +
-    "active configuration with the file.\n\n" +
-    "Secrets appear as ****, so a changed password shows as two identical lines. The exit\n" +
-    "status is 0 even if there are differences. Only root may read stored revisions.",
+    'REV is a revision (root only), "active" or "file". By default, hb compares the active\n' +
+    "configuration with one REV, or with this node's file. A changed password shows as two\n" +
+    "identical lines. The exit status is 0 even if there are differences.",
   examples: [
-    { args: "", purpose: "Show manual edits that are not active" },
-    { args: "4", purpose: "Show all changes since revision 4" },
     { args: "4 5", purpose: "Show the change that revision 5 made" },
   ],
   options: [SHOW_SECRETS_OPTION, CONTROL_SOCKET_OPTION],
@@ -132,16 +126,13 @@ export const configRollbackCommand: Command = {
   name: "config rollback",
   operands: "[REV]",
   summary: "Restore an earlier revision of the configuration",
-  details:
-    "hb applies the text of REV as a new revision, in the same way as hb apply. Without REV, it\n" +
-    "undoes the latest change, so a second rollback undoes the first. Runtime settings, such as\n" +
-    "standby and stopped resources, are not rolled back.",
+  details: "hb applies REV as a new revision, so a second rollback undoes the first. Runtime\n" +
+    "settings, such as standby, are not rolled back.",
   examples: [
     { args: "", purpose: "Undo the latest change" },
-    { args: "4 --dry-run", purpose: "Preview a return to revision 4" },
   ],
   options: [
-    { name: "yes", help: "Has no effect, because the command never asks for confirmation" },
+    { name: "yes", help: "Has no effect" },
     ...CONFIG_CHANGE_OPTIONS,
   ],
   run: async (given, io) => {

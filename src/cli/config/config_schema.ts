@@ -8,11 +8,9 @@ export const configSchemaCommand: Command = {
   operands: "",
   summary: "Print a JSON Schema of cluster.toml for editors",
   details:
-    "With the schema, an editor completes, describes and checks keys. Only hb check also finds\n" +
-    "conflicts between keys. For Taplo or Even Better TOML, save it as cluster.schema.json\n" +
-    "and begin cluster.toml with this line:\n" +
+    "For Taplo or Even Better TOML, save it as cluster.schema.json and begin cluster.toml with:\n" +
     "  #:schema ./cluster.schema.json\n\n" +
-    "The RPM and the deb install the schema as /usr/share/hb/cluster.schema.json.",
+    "The packages install it as /usr/share/hb/cluster.schema.json.",
   examples: [{ args: "", purpose: "Print the schema" }],
   options: [],
   run: (_given, io) => {

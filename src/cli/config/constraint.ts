@@ -76,7 +76,6 @@ export const constraintAddCommand: Command = defineEditCommand({
     "A resource can have a role (db:promoted) or, in an order, an action (db:promote).",
   examples: [
     { args: "location web node1 --score 100", purpose: "Prefer node1" },
-    { args: "location web node3 --score -INFINITY", purpose: "Never run web on node3" },
     { args: "colocation vip db:promoted", purpose: "Run vip with the promoted db" },
     { args: "order db:promote vip:start", purpose: "Start vip after the promotion" },
   ],
@@ -93,7 +92,7 @@ export const constraintRemoveCommand: Command = defineEditCommand({
   name: "constraint remove",
   operands: "CONSTRAINT…",
   summary: "Remove constraints",
-  details: "hb constraint list shows the names of the constraints.",
+  details: "hb constraint list shows their names.",
   examples: [{ args: "location-web-node1", purpose: "Remove a location constraint" }],
   options: [],
   prepare: ({ operands }) => ok(removeConfigObjects(operands, CONSTRAINT_KINDS)),
@@ -103,9 +102,7 @@ export const constraintListCommand: Command = {
   name: "constraint list",
   operands: "",
   summary: "List the constraints with their names",
-  details:
-    "A constraint without a name in cluster.toml has a generated name. hb constraint remove\n" +
-    "and hb set accept both. Bans are not part of the file; hb status shows them.",
+  details: "Unnamed constraints have generated names. For bans, see hb status.",
   examples: [{ args: "", purpose: "List the constraints of the active configuration" }],
   options: [{ name: "json", help: "Print JSON" }, CONTROL_SOCKET_OPTION],
   run: async (given, io) => {

@@ -18,18 +18,14 @@ export const convertCommand: Command = {
   name: "convert",
   operands: "DIR|FILE…",
   summary: "Convert a Heartbeat, Pacemaker or keepalived configuration",
-  details: "DIR is a configuration directory such as /etc/ha.d. FILE is ha.cf, haresources,\n" +
-    "authkeys, cib.xml, keepalived.conf, the output of crm configure show, or a shell script\n" +
-    "of pcs commands.\n\n" +
-    "hb prints the new cluster.toml to standard output. With -o, it writes cluster.toml and a\n" +
-    "new keys file to a directory. Use the same two files on all nodes. Run the command on an\n" +
-    "existing cluster node so that hb can detect addresses that ha.cf omits. Settings that hb\n" +
-    "cannot convert are reported and noted in the new file.\n\n" +
-    "The exit status is 0 if the conversion is complete, 1 if a setting needs your decision,\n" +
-    "and 78 if the input has errors. hb generates the new file in all three cases.",
+  details:
+    "DIR is a directory such as /etc/ha.d. FILE is ha.cf, haresources, authkeys, cib.xml,\n" +
+    "keepalived.conf, the output of crm configure show, or a script of pcs commands. Run the\n" +
+    "command on an old node, so that hb can detect its addresses.\n\n" +
+    "hb prints cluster.toml, with notes on unconverted settings. It does so even with exit\n" +
+    "status 1 (a setting needs your decision) or 78 (the input has errors).",
   examples: [
     { args: "/etc/ha.d -o converted", purpose: "Convert a Heartbeat configuration" },
-    { args: "cib.xml", purpose: "Print a Pacemaker CIB as cluster.toml" },
   ],
   options: [
     { name: "output", letter: "o", value: "DIR", help: "Write cluster.toml and keys to DIR" },

@@ -23,11 +23,9 @@ const addition: Command = defineEditCommand({
   publicOperands: 1,
   summary: "Send alerts by mail, to a webhook or to a program",
   details:
-    "DESTINATION is a webhook's URL, the absolute path of a program, or email addresses. The\n" +
-    "alert reports each incident, and the beginning and end of each condition. For a Pacemaker\n" +
-    "alert agent, add --set on=node,fencing,resource.\n\n" +
-    "This node then sends a test alert, whose failure is only a warning. To test all nodes, run\n" +
-    "hb alert test NAME.",
+    "DESTINATION is a URL, a program's absolute path, or email addresses. The alert reports\n" +
+    "incidents and conditions, and this node sends a test. For a Pacemaker alert agent, add\n" +
+    "--set on=node,fencing,resource.",
   examples: [
     { args: "ops ops@example.org", purpose: "Send mail through the local sendmail" },
     { args: "chat https://chat.example.org/hooks/x7", purpose: "Post to Slack or Mattermost" },

@@ -47,7 +47,7 @@ export const defineSetKeyValueCliFlag = (table: string): CommandOption => ({
   name: "set",
   value: "KEY=VALUE",
   many: true,
-  help: `Set a key of the table; repeatable (see hb help config ${table})`,
+  help: `Set a key of [[${table}]]; repeatable`,
 });
 
 /**

@@ -31,9 +31,8 @@ export const fenceAddCommand: Command = defineEditCommand({
   publicOperands: 1,
   summary: "Add a fence device",
   details:
-    "Each PARAM is a parameter of the fence agent in the form KEY=VALUE. The first device\n" +
-    "enables fencing, so hb may then fence a node that is offline. To check the device, run\n" +
-    "hb fence test NAME. A node without a device gets a manual one until you replace it.",
+    "Each PARAM is the agent's KEY=VALUE. The first device enables fencing, so hb may then\n" +
+    "fence an offline node. A node without a device gets a manual one. See also hb fence test.",
   examples: [
     {
       args: "pdu fence_apc ip=10.0.1.9 --set nodes.node1=7 --set nodes.node2=8",

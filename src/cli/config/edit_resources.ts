@@ -62,16 +62,15 @@ export const resourceAddCommand: Command = defineEditCommand({
   publicOperands: 1,
   summary: "Add a resource",
   details:
-    "Each PARAM is an agent parameter in the form KEY=VALUE. hb agent list shows the agents,\n" +
-    "and hb agent meta AGENT shows their parameters. The resource starts immediately, unless\n" +
-    "you add --set target_role=stopped. Use hb set to change it later.",
+    "Each PARAM is KEY=VALUE; see hb agent meta AGENT. The resource starts immediately, unless\n" +
+    "you add --set target_role=stopped.",
   examples: [
     { args: "vip hb:vip address=10.0.0.9 interface=eth0", purpose: "Add a virtual IP" },
     { args: "nginx systemd:nginx --group web --set monitor=5s", purpose: "Add nginx to a group" },
   ],
   options: [
     defineSetKeyValueCliFlag("resource"),
-    { name: "group", value: "GROUP", help: "Add it to this group, which is created if necessary" },
+    { name: "group", value: "GROUP", help: "Add it to this new or existing group" },
     ...POSITION,
     { name: "clone", help: "Run it on all nodes, as the clone NAME-clone" },
     PROMOTABLE,
@@ -89,9 +88,8 @@ export const resourceRemoveCommand: Command = defineEditCommand({
   operands: "RESOURCE…",
   summary: "Stop resources and remove them",
   details:
-    "hb also removes their constraints, and any group, clone or tag that becomes empty. If you\n" +
-    "name a group or a clone, hb removes all its resources. To keep those, use hb group remove\n" +
-    "or hb clone remove.",
+    "hb also removes their constraints, and any emptied group, clone or tag. The name of a\n" +
+    "group or clone removes all its resources.",
   examples: [{ args: "nginx --dry-run", purpose: "Preview the removal of nginx" }],
   options: [],
   prepare: ({ operands }) => ok(removeConfigObjects(operands, ["resource", "group", "clone"])),
@@ -101,9 +99,7 @@ export const groupAddCommand: Command = defineEditCommand({
   name: "group add",
   operands: "GROUP RESOURCE…",
   summary: "Create a group, or add resources to it",
-  details:
-    "The members of a group run on one node and start in order. A resource that is already in\n" +
-    "a group moves to the new group or position.",
+  details: "A resource that is already in a group moves to the new position.",
   examples: [
     { args: "web vip nginx", purpose: "Group two resources" },
     { args: "web disk --before nginx", purpose: "Start disk before nginx" },
@@ -121,11 +117,10 @@ export const groupRemoveCommand: Command = defineEditCommand({
   operands: "GROUP [RESOURCE…]",
   summary: "Ungroup all or some members of a group",
   details:
-    "The resources stay configured, but no longer inherit the group's settings. If no member\n" +
-    "remains, hb removes the group and the constraints that name it.",
+    "The resources stay, without the group's settings. An emptied group is removed with its\n" +
+    "constraints.",
   examples: [
     { args: "web nginx", purpose: "Remove nginx from the group" },
-    { args: "web", purpose: "Remove the group and keep its resources" },
   ],
   options: [],
   prepare: ({ operands: [group = "", ...members] }) =>
@@ -142,7 +137,6 @@ export const cloneAddCommand: Command = defineEditCommand({
   summary: "Run a resource or a group on several nodes",
   details: "The default NAME is RESOURCE-clone. The resource's constraints move to the clone.",
   examples: [
-    { args: "nginx", purpose: "Run nginx on all nodes" },
     { args: "db --promotable --set notify=true", purpose: "Create a promotable clone" },
   ],
   options: [PROMOTABLE, defineSetKeyValueCliFlag("clone")],
@@ -156,9 +150,7 @@ export const cloneRemoveCommand: Command = defineEditCommand({
   name: "clone remove",
   operands: "RESOURCE",
   summary: "Remove a clone and run its resource on one node",
-  details:
-    "Name the clone, or the resource or group in it. The clone's constraints move to that\n" +
-    "resource or group. hb removes those that depend on promotion.",
+  details: "Its constraints move to the resource, unless they depend on promotion.",
   examples: [{ args: "nginx-clone", purpose: "Run nginx on one node again" }],
   options: [],
   prepare: ({ operands: [name = ""] }) => ok(removeCloneFromConfig(name)),

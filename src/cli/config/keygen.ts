@@ -7,11 +7,8 @@ export const keygenCommand: Command = {
   name: "keygen",
   operands: "",
   summary: "Generate a keys file and print it to standard output",
-  details:
-    "All nodes need the same keys file, owned by root and with mode 0600. To create it, run:\n" +
-    "  umask 077; hb keygen > /etc/hb/keys\n\n" +
-    "Each new key has a unique name, so one file can contain both the old and the new key\n" +
-    "during a key rotation.",
+  details: "All nodes need the same file, owned by root and with mode 0600:\n" +
+    "  umask 077; hb keygen > /etc/hb/keys",
   examples: [{ args: "", purpose: "Print a new key" }],
   options: [],
   run: (_given, io) => {

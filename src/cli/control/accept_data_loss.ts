@@ -30,17 +30,14 @@ export const acceptDataLossCommand: Command = {
   operands: "RESOURCE NODE",
   summary: "Allow an outdated replica, or a node with other data, to serve",
   details:
-    "hb does not promote a replica that was stopped or unreachable while a primary ran, or a\n" +
-    "database whose data is empty, older than another copy, or not comparable with it. This\n" +
-    "command allows one promotion on NODE, and the writes that it lacks are lost. Without\n" +
-    "--yes, it only shows what is at stake.\n\n" +
-    "The command does not replace fencing, and does not override bans or promotion scores. For\n" +
-    "ocf:heartbeat:pgsql it deletes the node's data-status, so that the agent sets a score.\n" +
-    "For the group of a replicated MariaDB, it lets the virtual IP start on NODE.\n\n" +
-    "For a stopped service with shared data, it makes the data that NODE reaches the valid one.",
+    "The command allows one promotion on NODE, and the writes that it lacks are lost. Without\n" +
+    "--yes, it only shows what is at stake. It overrides neither fencing, bans nor promotion\n" +
+    "scores, but resets the data-status of ocf:heartbeat:pgsql.\n\n" +
+    "For a replicated MariaDB, it lets the virtual IP start on NODE. For a stopped service\n" +
+    "with shared data, it makes the data that NODE reaches the valid one.",
   examples: [{ args: "db-clone node2 --yes", purpose: "Continue with the older data on node2" }],
   options: [
-    { name: "yes", help: "State that you accept the loss of acknowledged writes" },
+    { name: "yes", help: "Accept the loss of acknowledged writes" },
     ...AWAIT_REQUEST_CLI_OPTIONS,
   ],
   run: statusDependentCommand(async (given, before, io) => {

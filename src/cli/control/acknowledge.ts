@@ -11,10 +11,8 @@ export const acknowledgeCommand: Command = {
   name: "acknowledge",
   operands: "[RESOURCE]",
   summary: "Clear the warning about a past split brain",
-  details:
-    "After a split brain, every node shows a warning until you run this command. hb does not\n" +
-    "repair data, so check file systems and replication first. By default, the command clears\n" +
-    "the warnings of all resources.",
+  details: "hb repairs no data, so check file systems and replication first. The default is all\n" +
+    "resources.",
   examples: [{ args: "web", purpose: "Acknowledge the split brain of web" }],
   options: AWAIT_REQUEST_CLI_OPTIONS,
   run: statusDependentCommand(({ operands: [resource = null] }, before) => {

@@ -24,12 +24,9 @@ export const attributeCommand: Command = {
   operands: "NODE [NAME [VALUE]]",
   summary: "Show or set node attributes",
   details:
-    "Rules and resource agents read node attributes. Omit VALUE to print the value of NAME.\n" +
-    "Omit NAME to list all attributes of the node.\n\n" +
-    "A value that you set overrides cluster.toml until you delete it. With --transient, it\n" +
-    "lasts until the node leaves the cluster. Put -- before a value that starts with a dash.",
+    "Omit VALUE to print an attribute, and NAME to list all. A value overrides cluster.toml\n" +
+    "until you delete it.",
   examples: [
-    { args: "node1", purpose: "List the attributes of node1" },
     { args: "node1 rack 2", purpose: "Set the attribute rack to 2" },
     { args: "node1 db -- -5", purpose: "Set a negative value" },
   ],
@@ -37,14 +34,14 @@ export const attributeCommand: Command = {
     {
       name: "transient",
       letter: "t",
-      help: "Use a transient attribute, which lasts until the node leaves",
+      help: "Keep the value only until the node leaves",
     },
     {
       name: "utilization",
       letter: "z",
       help: "Use a utilization attribute (node capacity, such as cpu)",
     },
-    { name: "delete", letter: "d", help: "Delete the value that was set at runtime" },
+    { name: "delete", letter: "d", help: "Delete the runtime value" },
     CONTROL_SOCKET_OPTION,
   ],
   run: async (given, io) => {

@@ -13,9 +13,7 @@ export const cleanupCommand: Command = {
   name: "cleanup",
   operands: "[RESOURCE]",
   summary: "Clear failures so that a resource can run where it failed",
-  details:
-    "By default, hb clears the failures of all resources on all nodes. A group name selects\n" +
-    "all members of the group.",
+  details: "The default is all resources on all nodes.",
   examples: [{ args: "nginx --node node1", purpose: "Clear the failures of nginx on node1" }],
   options: [
     { name: "node", value: "NODE", help: "Clear only the failures on NODE" },

@@ -30,31 +30,26 @@ export const fenceCommand: Command = {
   operands: "[confirm|test|list] NAME…",
   summary: "Fence a node, confirm that it is off, or inspect fence devices",
   details: "hb fence NODE fences the node immediately, even if it is running resources.\n\n" +
-    "hb fence confirm NODE declares that the node is powered off or isolated from all shared\n" +
-    "storage and networks. Its resources start on other nodes immediately. Check the node\n" +
-    "first: if it is still running, two nodes can write to the same disks and corrupt data.\n\n" +
-    "If too few nodes are left for quorum, name all unreachable nodes and add --override-quorum.\n" +
-    "This node then casts their votes until a majority is online or it reboots. Start those\n" +
-    "nodes only if they can reach this node, or they can run the resources too.\n\n" +
-    "hb fence list [NODE] shows the fence devices, pending actions and fencing history.\n" +
-    "hb fence add and hb fence remove configure the devices.\n\n" +
-    "hb fence test DEVICE checks from this host that a device in cluster.toml works, and\n" +
-    "queries the power state of its nodes. hb calls the device with monitor, then with status\n" +
-    "and each node name. This fences no node, unless the device is a custom command that\n" +
-    "ignores the requested action.",
+    "confirm declares that NODE is powered off or isolated from all shared storage and\n" +
+    "networks. Its resources start elsewhere immediately, which can corrupt data if it is\n" +
+    "still running.\n\n" +
+    "With --override-quorum, name all unreachable nodes. This node casts their votes until a\n" +
+    "majority is online or it reboots. Start those nodes only if they can reach this node, or\n" +
+    "they can run the resources too.\n\n" +
+    "list [NODE] shows the devices, pending actions and history.\n\n" +
+    "test DEVICE queries a device and its nodes' power from this host. It fences no node,\n" +
+    "unless the device is a custom command that ignores the requested action.",
   examples: [
-    { args: "node2", purpose: "Reboot node2 through its fence device" },
     { args: "confirm node2 --yes", purpose: "Confirm that you have powered off node2" },
     {
       args: "confirm node2 node3 --override-quorum --yes",
       purpose: "Run the resources on the last of three nodes",
     },
-    { args: "test ipmi", purpose: "Test the fence device named ipmi" },
   ],
   options: [
     { name: "action", value: "ACTION", help: "Fencing action: reboot (default), off or on" },
     { name: "json", help: "With list: print JSON" },
-    { name: "yes", help: "With confirm: state that you have verified that the node is off" },
+    { name: "yes", help: "With confirm: you have verified that the node is off" },
     { name: "override-quorum", help: "With confirm: run the resources without a majority" },
     {
       name: "config",

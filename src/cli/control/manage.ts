@@ -31,9 +31,7 @@ export const unmanageCommand: Command = {
   operands: "RESOURCE",
   summary: "Stop managing a resource, group or clone",
   details:
-    "The cluster does not start or stop the resource until you run hb manage. Monitors keep\n" +
-    "running and report failures, but hb does not recover the resource. For manual work,\n" +
-    "consider hb maintenance, which also pauses the monitors.",
+    "Until hb manage, hb only monitors the resource. hb maintenance also pauses the monitors.",
   examples: [{ args: "nginx", purpose: "Prevent the cluster from starting or stopping nginx" }],
   options: AWAIT_REQUEST_CLI_OPTIONS,
   run: (given, io) => {
@@ -52,8 +50,7 @@ export const manageCommand: Command = {
   name: "manage",
   operands: "RESOURCE",
   summary: "Resume managing a resource after hb unmanage",
-  details: "A group or clone name selects all of its members. This command also overrides the\n" +
-    "setting managed = false in cluster.toml.",
+  details: "This command also overrides managed = false in cluster.toml.",
   examples: [{ args: "nginx", purpose: "Return nginx to cluster control" }],
   options: AWAIT_REQUEST_CLI_OPTIONS,
   run: (given, io) => {
@@ -72,15 +69,12 @@ export const maintenanceCommand: Command = {
   name: "maintenance",
   operands: "on|off [NODE]",
   summary: "Turn maintenance mode on or off for the cluster or a node",
-  details: "In maintenance mode, hb does not start, stop or monitor resources. You can stop and\n" +
-    "start hb itself while the resources keep running. When maintenance ends, hb probes the\n" +
-    "resources before it takes any action.\n\n" +
-    "Cluster-wide maintenance protects resources only after a majority of nodes has\n" +
-    "acknowledged it; the command waits for that. If only one node is in maintenance mode,\n" +
-    "that node still stops its resources when it loses quorum.",
+  details:
+    "hb does not start, stop or monitor resources, and they keep running if you stop hb. The\n" +
+    "command waits until a majority has acknowledged it. A single node in maintenance still\n" +
+    "stops its resources without quorum.",
   examples: [
     { args: "on --for 2h", purpose: "Put the cluster in maintenance mode for two hours" },
-    { args: "off node1", purpose: "End maintenance mode on node1" },
   ],
   options: [SETTING_LIFETIME_OPTION, ...AWAIT_REQUEST_CLI_OPTIONS],
   run: async (given, io) => {

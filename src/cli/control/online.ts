@@ -20,12 +20,9 @@ export const onlineCommand: Command = {
   operands: "[NODE]",
   summary: "Take a node out of standby so that it can run resources",
   details:
-    "NODE defaults to this node. Resources move back to the node only if auto_failback is\n" +
-    "enabled.\n\n" +
-    "The command waits until the node's stateless services have started and passed their health\n" +
-    "checks. It exits with 1 if one does not, if a site fails only there, or if a server's\n" +
-    "configuration test fails there. It only warns if the other nodes have the same fault, or\n" +
-    "are in standby. If a failback leaves a service down, the node returns to standby.",
+    "NODE defaults to this node. Resources return only with auto_failback. The command exits\n" +
+    "with 1 if a stateless service, a site or a configuration test fails only on that node. If\n" +
+    "a failback leaves a service down, the node returns to standby.",
   examples: [{ args: "node2", purpose: "Take node2 out of standby" }],
   options: AWAIT_REQUEST_CLI_OPTIONS,
   run: statusDependentCommand((given, before, io) => {

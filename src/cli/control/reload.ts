@@ -20,14 +20,9 @@ export const reloadCommand: Command = {
   operands: "RESOURCE",
   summary: "Reload a service on this node without restarting it",
   details:
-    "hb calls the agent's reload action; for systemd:nginx, that is systemctl reload nginx.\n" +
-    "For nginx, httpd and HAProxy, it fails unless the server then starts new workers.\n" +
-    "It also fails if the health check does afterwards.\n\n" +
-    "The resource must be running on this node. With --if-running, the command also succeeds\n" +
-    "if it is not, so that one hook works on every node.\n\n" +
-    "To make hb itself reload cluster.toml, run: systemctl reload hb",
+    "The command fails if the health check then fails, or if nginx, httpd or HAProxy starts no\n" +
+    "new workers. To reload cluster.toml instead, run: systemctl reload hb",
   examples: [
-    { args: "nginx", purpose: "Make nginx reload its configuration files" },
     { args: "nginx --if-running", purpose: "Reload nginx from a certificate hook on any node" },
   ],
   options: [

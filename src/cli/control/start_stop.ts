@@ -43,9 +43,8 @@ export const stopCommand: Command = {
   operands: "RESOURCE",
   summary: "Stop a resource, group or clone, and keep it stopped",
   details:
-    "hb also stops the resources that depend on it, such as the later members of its group.\n" +
-    "On a terminal, it names them and asks first. The resource stays stopped across restarts and\n" +
-    "node failures until you run hb start.",
+    "Dependent resources stop too, such as the later members of its group. The stop outlasts\n" +
+    "restarts and node failures, until hb start.",
   examples: [{ args: "web", purpose: "Stop all members of the group web" }],
   options: [{ name: "yes", help: "Do not ask for confirmation" }, ...AWAIT_REQUEST_CLI_OPTIONS],
   run: statusDependentCommand(async (given, before, io) => {
@@ -79,8 +78,7 @@ export const startCommand: Command = {
   name: "start",
   operands: "RESOURCE",
   summary: "Start a resource, group or clone after hb stop",
-  details: "A group or clone name selects all of its members. This command also overrides the\n" +
-    'setting target_role = "stopped" in cluster.toml.',
+  details: 'This command also overrides target_role = "stopped" in cluster.toml.',
   examples: [{ args: "web", purpose: "Start all members of the group web" }],
   options: AWAIT_REQUEST_CLI_OPTIONS,
   run: statusDependentCommand((given, before, io) => {
@@ -124,12 +122,11 @@ export const restartCommand: Command = {
   name: "restart",
   operands: "RESOURCE",
   summary: "Restart a resource, group or clone in place",
-  details: "hb stops dependent resources first and starts them again afterwards.\n\n" +
-    "The instances of a stateless service restart in turn, the active one last. Its virtual IP\n" +
-    "moves away with a drain, and returns. If an instance does not recover, the others keep running.\n" +
-    "The timeout does not include the drain, and starts again after it.\n\n" +
-    "The servers of an ocf:heartbeat:pgsql clone restart in turn and keep their roles, unless one\n" +
-    "of them does not answer, or a resource other than a virtual IP depends on the clone.",
+  details:
+    "Dependent resources restart too. The instances of a stateless service restart in turn,\n" +
+    "the active one last and after a drain. If one does not recover, the others keep running.\n\n" +
+    "The servers of a pgsql clone restart in turn and keep their roles, unless one does not\n" +
+    "answer, or a resource other than a virtual IP depends on the clone.",
   examples: [{ args: "nginx", purpose: "Restart nginx on its current node" }],
   options: AWAIT_REQUEST_CLI_OPTIONS,
   run: statusDependentCommand(async (given, before, io) => {

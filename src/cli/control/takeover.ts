@@ -10,7 +10,7 @@ export const takeoverCommand: Command = {
   name: "takeover",
   operands: "[GROUP…]",
   summary: "Move the named groups, or all groups, to this node",
-  details: "hb moves the groups one at a time. Like hb move, this leaves no location constraint.",
+  details: "hb moves the groups one at a time, as hb move does.",
   examples: [{ args: "web", purpose: "Move the group web to this node" }],
   options: [FORCE_MOVE_OPTION, ...AWAIT_REQUEST_CLI_OPTIONS],
   run: async (given, io, { run }) => {

@@ -40,11 +40,10 @@ export const demoCommand: Command = {
   operands: "",
   summary: "Demonstrate a two-node failover on this machine",
   details:
-    "The demo creates two nodes and a client in network namespaces, crashes the active node,\n" +
-    "and measures the client's downtime. It removes everything that it created when it exits.\n" +
-    "It requires root or unprivileged user namespaces.",
+    "hb crashes one of two temporary nodes in network namespaces, and measures a client's\n" +
+    "downtime. This requires root or unprivileged user namespaces.",
   examples: [{ args: "--keep", purpose: "Run the demo, then explore the cluster" }],
-  options: [{ name: "keep", help: "Keep the cluster running until you press Ctrl-C" }],
+  options: [{ name: "keep", help: "Keep the cluster until Ctrl-C" }],
   run: ({ flags }) => runDemo(flags.has("keep")),
 };
 

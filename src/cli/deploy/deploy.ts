@@ -21,23 +21,18 @@ export const deployCommand: Command = {
   operands: "RESOURCE",
   summary: "Copy a service's files to the other nodes, and reload it",
   details:
-    "hb shows how the resource's files differ, and copies this node's changes over SSH. The\n" +
-    "files are those in compare, and those that the server's configuration names. On one node\n" +
-    "at a time, hb replaces them, runs the preflight, reloads the service if it runs there,\n" +
-    "and awaits its health check. The active node is last.\n\n" +
-    "A failure restores that node's files and ends the command. If the server or its check\n" +
-    "rejects the files, or one of its sites stops working, hb restores all nodes and sets your\n" +
-    "edits aside. If a node is offline or has newer files, hb deploys the rest and exits with\n" +
-    "status 1. If two nodes have changed the same file, it deploys nothing.\n\n" +
-    "hb connects to the nodes by their names. Set another user or address in ~root/.ssh/config.",
+    "hb copies the files in compare, and those that the server's configuration names. It tests\n" +
+    "and reloads one node at a time, the active node last. If the server, its check or a site\n" +
+    "rejects the files, hb restores all nodes and sets your edits aside.\n\n" +
+    "If a node is offline or has newer files, hb deploys the rest and exits with 1. If two\n" +
+    "nodes have changed the same file, it deploys nothing.\n\n" +
+    "hb connects by SSH to the nodes' names; see ~root/.ssh/config.",
   examples: [
-    { args: "nginx --dry-run", purpose: "Show how the other nodes' files differ" },
     { args: "nginx --yes", purpose: "Deploy a renewed certificate from a certbot hook" },
-    { args: "nginx --undo", purpose: "Return all nodes to the files before the last deployment" },
   ],
   options: [
     { name: "delete", help: "Also delete the files that this node does not have" },
-    { name: "no-reload", help: "Copy and test the files, but do not reload the service" },
+    { name: "no-reload", help: "Only copy and test the files" },
     { name: "force", help: "Replace newer files, and accept untested files or a broken site" },
     { name: "undo", help: "Undo the last deployment on all nodes" },
     { name: "here", isInternal: true, help: "Run one node's step from JSON on standard input" },

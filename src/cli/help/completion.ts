@@ -14,12 +14,12 @@ export const completionCommand: Command = {
   operands: "WHAT",
   summary: "Print the bash completion script, or the names that it completes",
   details: "WHAT is one of:\n" +
-    "  bash         Print the completion script. hb install installs it for all users.\n" +
-    "  nodes        Query the daemon for the node names and print one per line.\n" +
-    "  resources    Query the daemon for the resource names and print one per line.\n" +
-    "  constraints  Print the constraint names in the same way.\n" +
-    "  devices      Print the fence device names in the same way.\n\n" +
-    "To enable completion in the current shell only, run:\n" +
+    "  bash         Print the completion script, which hb install also installs.\n" +
+    "  nodes        Print the node names.\n" +
+    "  resources    Print the resource names.\n" +
+    "  constraints  Print the constraint names.\n" +
+    "  devices      Print the fence device names.\n\n" +
+    "For the current shell, run:\n" +
     "  . <(hb completion bash)",
   examples: [{ args: "resources", purpose: "List the resource names" }],
   options: [CONTROL_SOCKET_OPTION],

@@ -26,7 +26,7 @@ export const EVENT_TIMELINE_OPTIONS: readonly CommandOption[] = [
   { name: "local", help: "Use only the events of this node" },
   {
     ...STATE_DIR_OPTION,
-    help: "Read only the files in this state directory, such as one from hb report",
+    help: "Read only this state directory, as from hb report",
   },
   CONTROL_SOCKET_OPTION,
 ];

@@ -24,11 +24,8 @@ export const explainCommand: Command = {
   name: "explain",
   operands: "RESOURCE [NODE]",
   summary: "Explain why a resource is placed on a node",
-  details: "The output breaks down the score of each node and shows what must change for the\n" +
-    "resource to run elsewhere. For a group or clone, it covers every member or instance.\n\n" +
-    "hb reads the cluster state from the local daemon unless you specify --state or --cib.",
+  details: "hb shows each node's score, and what must change for the resource to run elsewhere.",
   examples: [
-    { args: "web node2", purpose: "Show why web does or does not run on node2" },
     { args: "web --node-down node1", purpose: "Show where web would run if node1 failed" },
   ],
   options: [

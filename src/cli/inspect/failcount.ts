@@ -20,11 +20,8 @@ export const failcountCommand: Command = {
   operands: "[RESOURCE]",
   summary: "Show fail counts by resource, node and operation",
   details:
-    "By default, hb shows the fail counts of all resources on all nodes. A group or clone\n" +
-    "name selects all of its members.\n\n" +
-    "A resource moves off a node when its fail count reaches LIMIT (migration_threshold).\n" +
-    "Fail counts expire after failure_timeout passes without a new failure. hb cleanup clears\n" +
-    "them immediately.",
+    "A resource leaves a node when its fail count reaches LIMIT (migration_threshold). The\n" +
+    "count lasts until failure_timeout or hb cleanup.",
   examples: [{ args: "nginx", purpose: "Show the fail counts of nginx on all nodes" }],
   options: [
     { name: "node", value: "NODE", help: "Show only the failures on NODE" },

@@ -15,10 +15,9 @@ export const historyCommand: Command = {
   operands: "",
   summary: "Show the event history of the cluster",
   details:
-    "The history lists events and administrator commands, oldest first. Each node stores its\n" +
-    "own events for some weeks. The daemon adds about 1,000 recent events of each peer, and hb\n" +
-    "names the missing peers on standard error. If the daemon is not running, root can still\n" +
-    "read this node's events. To see the timeline of one incident, use hb why.",
+    "Each node keeps its events and administrators' commands for some weeks. hb adds about\n" +
+    "1,000 recent events of each reachable peer. Without a daemon, root can read the local\n" +
+    "ones.",
   examples: [{ args: "--since 2h", purpose: "Show the events of the last two hours" }],
   options: [
     {
@@ -26,7 +25,7 @@ export const historyCommand: Command = {
       value: "TIME",
       help: "Start time: 30m or 1d (ago), 03:10, yesterday or 2026-12-23T03:10",
     },
-    { name: "json", help: "Print each event as a line of JSON, with all its fields" },
+    { name: "json", help: "Print each event as a line of JSON" },
     ...EVENT_TIMELINE_OPTIONS,
   ],
   run: async (given, io) => {

@@ -52,9 +52,7 @@ const cellText = (cell: Cell | undefined): string =>
 export const resourceListCommand: Command = listCommand({
   noun: "resource",
   summary: "List the resources with their agents and nodes",
-  details:
-    "ACTIVE ON names the reachable nodes on which a resource is running, starting, stopping or\n" +
-    "failed. hb status shows the states, and the nodes that are unreachable.",
+  details: "ACTIVE ON names the reachable nodes on which a resource is not stopped.",
   columns: { name: "NAME", agent: "AGENT", parent: "GROUP OR CLONE", activeOn: "ACTIVE ON" },
   rowsOf: (snapshot) =>
     snapshot.units.flatMap(({ name, isGroup, clone, resources }) =>
@@ -71,7 +69,7 @@ export const resourceListCommand: Command = listCommand({
 export const nodeListCommand: Command = listCommand({
   noun: "node",
   summary: "List the nodes with their states and votes",
-  details: "The states are those that the local node observes.",
+  details: "The states are this node's view.",
   columns: { name: "NAME", state: "STATE", votes: "VOTES", witness: "WITNESS" },
   rowsOf: ({ nodes }) =>
     nodes.map(({ name, state, votes, witness }) => ({ name, state, votes, witness })),

@@ -25,11 +25,9 @@ export const simulateCommand: Command = {
   operands: `[FILE|${AGAINST_ACTIVE_CONFIG_OPTION_VALUE}]`,
   summary: "Simulate the cluster's next actions and the resulting state",
   details:
-    `FILE is a cluster.toml. Specify "${AGAINST_ACTIVE_CONFIG_OPTION_VALUE}" to read the live cluster state from the\n` +
-    "local daemon, or --cib to read a Pacemaker CIB. The simulation does not change the\n" +
-    "cluster. The output has the format of crm_simulate -S.",
+    `FILE is a cluster.toml. Specify "${AGAINST_ACTIVE_CONFIG_OPTION_VALUE}" to read the live\n` +
+    "state. The cluster does not change. The output has the format of crm_simulate -S.",
   examples: [
-    { args: "cluster.toml --scores", purpose: "Show the initial placement and its scores" },
     { args: "running --node-down node1", purpose: "Show what would happen if node1 failed" },
   ],
   options: [
@@ -38,7 +36,7 @@ export const simulateCommand: Command = {
     CONTROL_SOCKET_OPTION,
     { name: "verify", help: "Only report configuration problems, as crm_verify does" },
     { name: "scores", help: "Show each resource's score on each node" },
-    { name: "json", help: "Print JSON, including action reasons and score components" },
+    { name: "json", help: "Print JSON, with reasons and scores" },
   ],
   run: async (given, io) => {
     const [file] = given.operands;

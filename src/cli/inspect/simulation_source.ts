@@ -30,7 +30,7 @@ export const SIMULATION_SOURCE_OPTIONS: readonly CommandOption[] = [
   {
     name: "state",
     value: "STATE",
-    help: "Read the cluster state from saved hb status --json output",
+    help: "Read saved hb status --json output",
   },
   {
     name: "cib",

@@ -27,13 +27,12 @@ export const statusCommand: Command = {
   name: "status",
   operands: "",
   summary: "Show the state of nodes and resources, and any warnings",
-  details: "The layout and the short options match crm_mon. You can combine short options.",
+  details: "The layout and the short options match crm_mon.",
   examples: [
     { args: "-1Afr", purpose: "Include attributes, fail counts and inactive resources" },
-    { args: "--watch", purpose: "Refresh the status every second" },
   ],
   options: [
-    { name: "once", letter: "1", help: "Print the status once and exit (default)" },
+    { name: "once", letter: "1", help: "Print the status once (default)" },
     { name: "attributes", letter: "A", help: "Show node attributes" },
     { name: "failcounts", letter: "f", help: "Show fail counts" },
     {
@@ -47,7 +46,7 @@ export const statusCommand: Command = {
     { name: "fencing", letter: "m", help: "Show fence devices and the fencing history" },
     { name: "json", help: "Print the full status as JSON" },
     { name: "nagios", help: "Print one line and exit with 0 OK, 1 WARN, 2 CRIT or 3 UNKNOWN" },
-    { name: "watch", help: "Refresh every second until interrupted" },
+    { name: "watch", help: "Refresh every second" },
     CONTROL_SOCKET_OPTION,
   ],
   run: async (given, io) => {

@@ -29,15 +29,10 @@ export const whyCommand: Command = {
   name: "why",
   operands: "[TIME|GROUP]",
   summary: "Show the timeline of the last failure or move",
-  details: "Specify TIME to select the incident closest to that time: 2h (two hours ago), 03:12\n" +
-    "(within the last 24 hours) or 2026-12-23T03:12. Specify a group or resource to select\n" +
-    "its last failure or move. A failback is shown together with the failure before it.\n\n" +
-    "hb builds the timeline from the events of all reachable nodes (see hb history), and names\n" +
-    "the missing nodes on standard error. If the daemon is not running, root can still see\n" +
-    "this node's part of the timeline.",
+  details: "TIME selects the closest incident: 2h (ago), 03:12 or 2026-12-23T03:12. hb uses the\n" +
+    "events of all reachable nodes. Without a daemon, root can still see this node's part.",
   examples: [
     { args: "web", purpose: "Show why web last failed or moved" },
-    { args: "03:12", purpose: "Show the incident closest to 03:12" },
   ],
   options: [{ name: "json", help: "Print the timeline as JSON" }, ...EVENT_TIMELINE_OPTIONS],
   run: async (given, io) => {

@@ -38,12 +38,10 @@ export const rejoinCommand: Command = {
   operands: "RESOURCE",
   summary: "Make a former PostgreSQL primary a standby",
   details:
-    "Run this command as root on the former primary of an ocf:heartbeat:pgsql clone. hb bans\n" +
-    "the clone from this node, runs pg_rewind, removes the agent's lock file and the ban, and\n" +
-    "waits until the node replicates. Transactions that the primary lacks are discarded, and\n" +
-    "their WAL is kept beside the lock file. With auto_rejoin, the daemon runs this command.\n\n" +
-    "hb refuses if this node is the primary, or if no primary runs. If this node may have the\n" +
-    "only copy of acknowledged commits, it requires --base-backup or --discard-commits.",
+    "Run this command as root on that node, while another is the primary. hb runs pg_rewind\n" +
+    "and waits for replication. Transactions that the primary lacks are discarded, and their\n" +
+    "WAL is kept beside the agent's lock file. If this node may have the only copy of\n" +
+    "acknowledged commits, you must add --base-backup or --discard-commits.",
   examples: [{ args: "postgresql", purpose: "Rejoin this node after a failover" }],
   options: [
     { name: "base-backup", help: "Copy the whole database, and keep the old data directory" },

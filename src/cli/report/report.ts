@@ -47,12 +47,10 @@ export const diagnosticReportCommand: Command = {
   name: "report",
   operands: "",
   summary: "Collect diagnostic data from all nodes into one archive",
-  details: "The archive contains the status, events, configuration and host information. Its\n" +
-    "README.txt describes the files. Only root can read the archive. The command also works\n" +
-    "if the daemon is not running.\n\n" +
-    "Like crm report, hb collects data from other nodes over passwordless ssh. If ssh fails,\n" +
-    "hb queries their status ports, which must accept requests from this host (see [status]\n" +
-    "in cluster.toml). If neither method works, run hb report on each node.",
+  details:
+    "The archive, which only root can read, contains the status, events, configuration and\n" +
+    "host information. The command needs no daemon. It reaches other nodes by passwordless SSH\n" +
+    "or their status ports; otherwise, run it on each node.",
   examples: [{ args: "-o report.tar.gz", purpose: "Write the archive to report.tar.gz" }],
   options: [
     {

@@ -31,12 +31,9 @@ export const keyRotateCommand: Command = {
   operands: "[HOST…]",
   summary: "Replace the shared key on all nodes without downtime",
   details:
-    "On a cluster node, hb connects to the nodes by their names. Otherwise, list every node as\n" +
-    "[USER@]HOST or an SSH alias, as in hb setup. All nodes must be online.\n\n" +
-    "hb adds a new key, makes it the signing key and removes the old keys. It reloads every\n" +
-    "daemon after each round. Repeat the command to resume after an interruption.",
+    "All nodes must be online. On a node, HOST (as in hb setup) defaults to the nodes' names.\n" +
+    "Repeat the command to resume after an interruption.",
   examples: [
-    { args: "", purpose: "Rotate the key from a cluster node" },
     { args: "admin@node1 admin@node2", purpose: "Rotate the key from a workstation, using sudo" },
   ],
   options: PROCEDURE_OPTIONS,

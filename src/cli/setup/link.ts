@@ -45,15 +45,11 @@ export const linkAddCommand: Command = {
   operands: "INTERFACE [HOST…]",
   summary: "Add a heartbeat link over SSH, and test it",
   details:
-    "Run this command as root on a node, after you have given each node's interface an address.\n" +
-    "The ucast link connects the nodes that have an address in the subnet of INTERFACE, under\n" +
-    "any interface name. It omits the others, such as a witness. hb opens the port in firewalld,\n" +
-    "and waits for heartbeats in both directions.\n\n" +
-    "hb connects to all nodes by their names. Otherwise, list the nodes of the link as\n" +
-    "[USER@]HOST or an SSH alias, as in hb setup.",
+    "Run this command as root on a node. The ucast link connects the nodes with an address in\n" +
+    "the subnet of INTERFACE, and hb opens its port in firewalld. HOST, as in hb setup,\n" +
+    "defaults to the nodes' names.",
   examples: [
     { args: "eth1", purpose: "Add a second link" },
-    { args: "eth1 node1 admin@node2", purpose: "Link only these two nodes, using sudo" },
   ],
   options: PROCEDURE_OPTIONS,
   run: (given, io) => {
@@ -67,7 +63,7 @@ export const linkRemoveCommand: Command = defineEditCommand({
   name: "link remove",
   operands: "LINK",
   summary: "Remove a heartbeat link",
-  details: "hb status shows the names of the links. The port stays open in the firewall.",
+  details: "hb status shows the links' names. The port stays open.",
   examples: [{ args: "ucast:eth1", purpose: "Remove the link on eth1" }],
   options: [],
   prepare: ({ operands: [name = ""] }) =>

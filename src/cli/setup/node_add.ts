@@ -62,13 +62,10 @@ export const nodeAddCommand: Command = {
   operands: "HOST",
   summary: "Install hb on a host over SSH and add it to the cluster",
   details:
-    "Run this command as root on a cluster node. HOST is [USER@]HOST or an SSH alias, as in\n" +
-    "hb setup. Install the cluster's services and agents on the host first. The host\n" +
-    "joins each link whose network it is connected to.\n\n" +
-    "If the configuration already lists the host, hb only installs and starts it. This resumes\n" +
-    "an interrupted command, or replaces a dead node that had the same name and addresses.",
+    "Run this command as root on a node, after installing the services on HOST ([USER@]HOST or\n" +
+    "an SSH alias). It joins each link in its networks. A host that is already configured is\n" +
+    "only installed and started, which resumes the command or replaces a dead node.",
   examples: [
-    { args: "node3", purpose: "Add a node that can run resources" },
     { args: "admin@node3 --witness", purpose: "Add a third vote, using sudo" },
   ],
   options: [{ name: "witness", help: "Add a node that only votes" }, ...PROCEDURE_OPTIONS],

@@ -43,12 +43,10 @@ export const nodeRemoveCommand: Command = {
   operands: "NODE",
   summary: "Stop hb on a node over SSH and remove it from the cluster",
   details:
-    "Run this command as root on a node that stays. hb moves the node's resources, disables hb\n" +
-    "on it, deletes its key and saved state, and renames its cluster.toml. It then removes the\n" +
-    "node from the links, constraints and fence devices. hb stays installed on the host.",
+    "Run this command as root on a node that stays. hb moves NODE's resources, disables hb\n" +
+    "there, and deletes its key and state. It then removes NODE from the links, constraints\n" +
+    "and fence devices.",
   examples: [
-    { args: "node3", purpose: "Remove node3" },
-    { args: "node3 --host admin@10.0.0.3", purpose: "Use a different SSH destination" },
     { args: "node3 --no-ssh", purpose: "Remove a dead node after hb fence confirm" },
   ],
   options: [

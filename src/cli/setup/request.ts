@@ -143,7 +143,7 @@ export const SERVICE_OPTIONS: readonly CommandOption[] = [
     many: true,
     help: "A shared disk with the services' data; repeatable",
   },
-  { name: "stateless", help: "Run the service on every node, and move only the virtual IP" },
+  { name: "stateless", help: "Run the service on every node" },
   { name: "replicated", help: "Move only the virtual IP, and never start or stop the service" },
   { name: "shared-data", help: "Run one instance; every node reaches the same data" },
   { name: "local-data", help: "Run one instance, although each node has its own data" },

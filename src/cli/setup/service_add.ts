@@ -71,17 +71,11 @@ export const serviceAddCommand: Command = {
   operands: "[HOST…]",
   summary: "Add a service, or an application behind a proxy, over SSH",
   details:
-    "Run this command as root on a node, after you have installed the service on each node. It\n" +
-    "takes the options of hb setup, and makes the same checks and changes for the service. The\n" +
-    "other services keep running. Repeat the command to resume after a failure.\n\n" +
-    "With a virtual IP that the cluster already has, the service joins that address's group, as\n" +
-    "an application behind a proxy does. hb then tests it first, checks it on loopback, and opens\n" +
-    "no port.\n\n" +
-    "With a stateless service that the cluster already has, the command adds a site: a group with\n" +
-    "its own address, which moves independently. --url gives the site its own check. If --name is\n" +
-    "an existing group, the address joins it.\n\n" +
-    "hb connects to the nodes by their names. Otherwise, list every node except witnesses as\n" +
-    "[USER@]HOST or an SSH alias, as in hb setup.",
+    "Run this command as root on a node, after installing the service on each. It works like\n" +
+    "hb setup, whose HOST defaults to the nodes' names. Other services keep running.\n\n" +
+    "With an existing virtual IP, the service joins that group, is checked on loopback, and\n" +
+    "gets no open port. With an existing stateless service, the address becomes a site that\n" +
+    "moves independently, or joins the group that --name selects.",
   examples: [
     {
       args: "--vip 192.168.1.100 --service shop --stateless",
@@ -94,14 +88,6 @@ export const serviceAddCommand: Command = {
     {
       args: "--vip 2001:db8::100 --name web",
       purpose: "Give the site web an IPv6 address",
-    },
-    {
-      args: "--vip 192.168.1.101 --service haproxy --port 8080 --stateless",
-      purpose: "Add a load balancer",
-    },
-    {
-      args: "--vip 192.168.1.102 --service mariadb --replicated --name db",
-      purpose: "Give a replicating pair one address",
     },
   ],
   options: [

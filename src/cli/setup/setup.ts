@@ -48,29 +48,21 @@ export const setupCommand: Command = {
   fewest: 1,
   summary: "Create a cluster with a virtual IP and a service over SSH",
   details:
-    "Each HOST is [USER@]HOST or an alias from your SSH configuration. A user other than root\n" +
-    "needs sudo. Run the command on a workstation or on one of the hosts.\n\n" +
-    "hb checks all hosts, shows its plan and asks for confirmation. It then installs itself,\n" +
-    "writes cluster.toml and a shared key, opens the ports in firewalld, starts the cluster and\n" +
-    "tests the service through the virtual IP. The service must already be installed.\n\n" +
-    "For services with data on a shared disk, give --disk and each --service. hb mounts the disk,\n" +
-    "starts databases, applications, the web server, the virtual IP and timers in that order, and\n" +
-    "needs --fencing. The options for the port and the check apply to the last service.\n\n" +
+    "Each HOST is [USER@]HOST or an SSH alias; a user other than root needs sudo. Install the\n" +
+    "service first. hb checks the hosts, shows its plan, and then installs, starts and tests\n" +
+    "the cluster. It never overwrites one. Repeat the command to resume after a failure.\n\n" +
+    "With --disk, which needs --fencing, hb starts the disk, databases, applications, web\n" +
+    "server, virtual IP and timers in that order. The port and the check apply to the last\n" +
+    "service.\n\n" +
     "hb copies no data. If it is not on a shared disk, choose by where it lives:\n" +
     "  nowhere, or on each node   --stateless     the service runs on every node\n" +
     "  the service replicates it  --replicated    hb moves only the virtual IP\n" +
     "  on a share or elsewhere    --shared-data   the service runs on one node at a time\n\n" +
-    "With --replicated, hb reads the replication of MariaDB and MySQL. For another service, add\n" +
-    "--local-data to accept that a move may lose writes.\n\n" +
-    "Without --port, hb reads the ports of the running service. For a web server or proxy, it\n" +
-    "chooses the strongest health check that passes.\n\n" +
-    "hb opens the ports of --port and --url, or else the service's usual port. It opens another\n" +
-    "port only if it is already open on one node, and lists the ports that stay closed.\n\n" +
-    "--config deploys an existing file instead, with the keys file in its directory if there is\n" +
-    "one. List one HOST for each node of the file, including witnesses.\n\n" +
-    "The command never overwrites an existing cluster. Repeat it to resume after a failure,\n" +
-    "if necessary with another --port, --check, --url or --insecure. For a second service, use\n" +
-    "hb service add.",
+    "Except with MariaDB and MySQL, --replicated needs --local-data: a move may lose writes.\n\n" +
+    "hb opens the ports of --port and --url, or else the service's usual port, and any other\n" +
+    "port of the service that is already open on one node.\n\n" +
+    "--config also deploys a keys file in the same directory. List one HOST for each node,\n" +
+    "including witnesses.",
   examples: [
     {
       args: "node1 node2 --vip 192.168.1.100 --service nginx --stateless",
@@ -82,16 +74,8 @@ export const setupCommand: Command = {
       purpose: "Cluster an application with its database and disk",
     },
     {
-      args: "a b --vip 10.0.0.9 --service nginx --url https://example.org/ --insecure",
-      purpose: "Check HTTPS with a self-signed certificate",
-    },
-    {
       args: "a b --vip 10.0.0.9 --service mariadb --replicated --fencing manual",
       purpose: "Give a replicating pair one address",
-    },
-    {
-      args: "a b --witness c --vip 10.0.0.9 --service postfix --stateless",
-      purpose: "Use a witness",
     },
     {
       args: "--config new/cluster.toml node1 node2",
@@ -106,7 +90,7 @@ export const setupCommand: Command = {
       value: "NAME",
       help: "The cluster and group name (default: web for http, else main)",
     },
-    { name: "config", value: "FILE", help: "Deploy this configuration instead of generating one" },
+    { name: "config", value: "FILE", help: "Deploy an existing configuration" },
     { name: "no-start", help: "With --config: prepare the hosts, but stop and start nothing" },
     { name: "test-links", isInternal: true, help: "Exchange datagrams with the listed nodes" },
     ...PROCEDURE_OPTIONS,

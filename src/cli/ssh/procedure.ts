@@ -15,7 +15,7 @@ import { RootShellHost } from "./host.ts";
 
 export const PROCEDURE_OPTIONS: readonly CommandOption[] = [
   { name: "yes", help: "Do not ask for confirmation" },
-  { name: "dry-run", help: "Check the hosts and show the plan without changing anything" },
+  { name: "dry-run", help: "Only check the hosts and show the plan" },
   ...AWAIT_REQUEST_CLI_OPTIONS.filter(({ name }) => name === "timeout"),
 ];
 

@@ -13,14 +13,21 @@ const row = (phrases: readonly string[], ...cells: readonly string[]): string =>
   `| ${phrases.map((phrase) => `\`${phrase}\``).join(", ")} | ${cells.join(" | ")} |`;
 
 function conditionRow(code: ConditionCode): string {
-  const { severity, remedy } = CONDITIONS[code];
+  const { remedy } = CONDITIONS[code];
   const [phrases, advice] = CONDITION_MESSAGES[code];
   return row(
     phrases,
     `\`${code}\``,
-    severity,
     advice ?? `${remedy.replace(/: (hb .*)/, " `$1`")}.`,
   );
+}
+
+function conditionTable(severity: string): string {
+  const codes = (Object.keys(CONDITIONS) as ConditionCode[])
+    .filter((code) => CONDITIONS[code].severity === severity);
+  return `| Message | Code | Cause and remedy |\n|---|---|---|\n${
+    codes.map(conditionRow).join("\n")
+  }`;
 }
 
 Deno.test("docs/reference/messages.md is current", () => {
@@ -32,11 +39,17 @@ Deno.test("docs/reference/messages.md is current", () => {
 Search this page for the first words of a message, or for its code. Alerts, metrics and
 \`hb status --json\` identify each [condition](../operate/monitoring.md#conditions) by that code.
 
-## Conditions
+## Critical conditions
 
-| Message | Code | Severity | Cause and remedy |
-|---|---|---|---|
-${(Object.keys(CONDITIONS) as ConditionCode[]).map(conditionRow).join("\n")}
+${conditionTable("critical")}
+
+## Warnings
+
+${conditionTable("warning")}
+
+## Notices
+
+${conditionTable("notice")}
 
 ## Messages without a code
 

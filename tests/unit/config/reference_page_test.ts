@@ -28,14 +28,33 @@ hb reads \`/etc/hb/cluster.toml\`. Use the same file on every node, and validate
 
 Tables in double brackets can be repeated. Times are strings with a unit: \`"200ms"\`, \`"2s"\`,
 \`"1m"\`, \`"1h 30m"\` or \`"1d"\`. A score is a whole number from -1000000 to 1000000, or
-\`"INFINITY"\`.`;
+\`"INFINITY"\`. A command is a list of a program and its arguments. A parameter is a string, a
+number, a boolean, or a list of these. In a constraint, a role is \`"started"\`, \`"stopped"\`,
+\`"unpromoted"\` or \`"promoted"\`, and an action is \`"start"\`, \`"stop"\`, \`"promote"\` or
+\`"demote"\`.`;
 
-/** The form of the values that the introduction calls a score. */
-const SCORE_FORM = 'whole number from -1000000 to 1000000, or "INFINITY"';
+const ROLES = 'one of "started", "stopped", "unpromoted", "promoted"';
+const ACTIONS = 'one of "start", "stop", "promote", "demote"';
+
+/** The terms that the introduction defines, by the form of their values. */
+const TERMS: ReadonlyMap<string, string> = new Map([
+  ['whole number from -1000000 to 1000000, or "INFINITY"', "score"],
+  ["list; each item: program or argument", "command"],
+  ["table; each value: a string, a number, a boolean, or a list of these", "table of parameters"],
+  [ROLES, "role"],
+  [ACTIONS, "action"],
+  [`NAME or NAME:SUFFIX, where SUFFIX is ${ROLES}`, "NAME or NAME:ROLE"],
+  [`NAME or NAME:SUFFIX, where SUFFIX is ${ACTIONS}`, "NAME or NAME:ACTION"],
+]);
+
+/** Returns a form as the page prints it. */
+const termFor = (form: string): string =>
+  TERMS.get(form) ??
+    form.replace(/^list; each item: ([\w ]*(?:name|path|pattern))$/, "list of $1s");
 
 /** Matches the forms that already show how to write a value, and so need no example. */
 const PLAIN_FORM =
-  /^(true or false|whole number|one of "|time from [^,]*(, or "\w+")?$|(absolute path|text|(\w+ )?name)$)/i;
+  /^(true or false|whole number|one of "|time from [^,]*(, or "\w+")?$|(list; each item: )?(absolute path|text|(\w+ )*name|email address|IPv4 or IPv6 address)$|HOST:PORT$|NAME or|interface name)/i;
 
 /** Formats quoted values, table headers and patterns as code, and wraps the text. */
 function paragraph(text: string, indent: string = ""): string {
@@ -64,9 +83,9 @@ function textsOf(
   key: ConfigKeyDocumentation,
   earlier: readonly ConfigTableDocumentation[],
 ): readonly string[] {
-  const [about = "", form = ""] = describeConfigKey(
-    key.form === SCORE_FORM ? { ...key, form: "score" } : key,
-  );
+  const [about = "", form = ""] = describeConfigKey({ ...key, form: termFor(key.form) }).map((
+    text,
+  ) => PLAIN_FORM.test(key.form) ? text.replace(/Required: \w+ = \S+$/, "Required.") : text);
   const isShown = PLAIN_FORM.test(key.form) || String(key.example) === key.usual?.text;
   const example = isShown ? null : configKeyExample(key);
   const [model] = earlier.flatMap(({ header, keys }) =>
@@ -75,7 +94,7 @@ function textsOf(
     )
       .map((other) => ({ header, isIdentical: other.usual?.text === key.usual?.text }))
   );
-  const usual = form.replace(/^.*?\.( (?=Default: |Required: )|$)/, "");
+  const usual = form.replace(/^.*?\.( (?=Default: |Required)|$)/, "");
   if (model !== undefined) return [`Same as in ${model.header}. ${model.isIdentical ? "" : usual}`];
   return [
     about,
@@ -97,6 +116,28 @@ function entriesOf(
   return [...alike.values()].map((same) => entry(same.map(({ key }) => key), general(same[0]!)));
 }
 
+/** Refers to the keys that earlier tables describe, by their exceptions if those are few. */
+function sharedKeysOf(
+  table: ConfigTableDocumentation,
+  earlier: readonly ConfigTableDocumentation[],
+): readonly string[] {
+  const code = (keys: string): string => paragraph(keys.replace(/\w+/g, "`$&`"));
+  const shared = table.keys.filter(({ like }) => like !== null);
+  const model = earlier.find(({ header, keys }) =>
+    shared.length > 2 && keys.length - shared.length <= 2 &&
+    shared.every(({ key, like }) =>
+      keys.some((other) => other.key === key && (other.like ?? header) === like)
+    )
+  );
+  if (model === undefined) {
+    return keysDocumentedInEarlierTables(table)
+      .map(([header, keys]) => `Same as in ${link(header)}:\n${code(keys)}.`);
+  }
+  const except = model.keys.map(({ key }) => key)
+    .filter((name) => !shared.some(({ key }) => key === name)).join(", ");
+  return [`Same keys as in ${link(model.header)}${except && `, except ${code(except)}`}.`];
+}
+
 const section = (
   table: ConfigTableDocumentation,
   at: number,
@@ -105,9 +146,7 @@ const section = (
   `## \`${table.header}\``,
   ...tables.slice(0, at).some(({ about }) => about === table.about) ? [] : [paragraph(table.about)],
   ...entriesOf(table, tables.slice(0, at)),
-  ...keysDocumentedInEarlierTables(table).map(([header, keys]) =>
-    `Same as in ${link(header)}:\n${paragraph(keys.replace(/\w+/g, "`$&`"))}.`
-  ),
+  ...sharedKeysOf(table, tables.slice(0, at)),
 ];
 
 Deno.test("docs/reference/configuration.md is current", () => {

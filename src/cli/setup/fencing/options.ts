@@ -26,7 +26,7 @@ export const FENCING_OPTIONS: readonly CommandOption[] = [
   {
     name: "fence-password-file",
     value: "FILE",
-    help: "Read the fence device's password instead of prompting",
+    help: "Read the fence device's password",
   },
   {
     name: "fence-machine",
