@@ -37,16 +37,27 @@ function cell(config: ClusterConfig, fault: FailureScenarioKind): string {
 
 const row = (cells: readonly string[]): string => `| ${cells.join(" | ")} |`;
 
+/** Merges the items that have the same cells, and joins their names. */
+const merged = <T>(
+  items: readonly (readonly [name: string, item: T])[],
+  cellsOf: (item: T) => readonly string[],
+): readonly (readonly [name: string, item: T])[] =>
+  [...Map.groupBy(items, ([, item]) => cellsOf(item).join()).values()]
+    .map((same) => [same.map(([name]) => name).join("; "), same[0]![1]]);
+
 /** For a resource that must run once, and for one that may overlap. */
-const tables = ["systemd:mariadb", "systemd:nginx"].map(columnsFor).map((columns) => [
-  row(["Fault", ...Object.keys(columns)]),
-  ...FAILURE_SCENARIO_KINDS.map((fault) =>
-    row([
-      FAILURE_SCENARIO_DESCRIPTIONS[fault],
-      ...Object.values(columns).map((config) => cell(config, fault)),
-    ])
-  ),
-]);
+const tables = ["systemd:mariadb", "systemd:nginx"].map(columnsFor).map((clusters) => {
+  const configs = Object.values(clusters);
+  // The page describes the arbiter's own outage in its text.
+  const faults = FAILURE_SCENARIO_KINDS.filter((fault) => configs.every((one) => cell(one, fault)));
+  const columns = merged(Object.entries(clusters), (one) => faults.map((kind) => cell(one, kind)));
+  const cellsOf = (fault: FailureScenarioKind) => columns.map(([, one]) => cell(one, fault));
+  return [
+    row(["Fault", ...columns.map(([name]) => name)]),
+    ...merged(faults.map((fault) => [FAILURE_SCENARIO_DESCRIPTIONS[fault], fault]), cellsOf)
+      .map(([name, fault]) => row([name, ...cellsOf(fault)])),
+  ];
+});
 
 /** Normalizes a Markdown table: removes the cell padding and the separator row. */
 const plain = (lines: readonly string[]): readonly string[] =>
