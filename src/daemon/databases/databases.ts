@@ -23,6 +23,7 @@ import {
   isUniqueClone,
   isWitness,
   mariadbGroupsOf,
+  type MariadbServer,
   type NodeName,
   type ResourceConfig,
   type ResourceId,
@@ -88,8 +89,16 @@ export class Databases {
     }
     for (const { check, client } of groups) {
       if (this.#servers.has(check)) continue;
-      this.#servers.set(check, new MariadbWatch(client, () => this.#report()));
+      this.#servers.set(
+        check,
+        new MariadbWatch(client, () => this.#peersOf(check), () => this.#report()),
+      );
     }
+  }
+
+  #peersOf(check: ResourceId): ReadonlyMap<NodeName, MariadbServer | undefined> {
+    const peers = this.daemon.snapshot().nodes.filter(({ name }) => name !== this.self);
+    return new Map(peers.map(({ name, databases }) => [name, databases?.[check]?.mariadb]));
   }
 
   /** Call this after an operation of any agent, before its result is reported. */

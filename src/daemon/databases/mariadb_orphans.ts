@@ -3,7 +3,6 @@
  * although their connection is gone, so that no client can receive their acknowledgement.
  */
 import { isLocalAddress } from "../checks/probe/local_check.ts";
-import { SESSIONS } from "./mariadb_status.ts";
 
 export type Answer = Readonly<{ output: string; hasEnded: boolean; isGood: boolean }>;
 /** Runs a script with the operand as `$0`. */
@@ -14,6 +13,8 @@ export interface Orphans {
   readonly suspected: readonly number[];
   readonly certain: readonly number[];
 }
+
+export const SESSIONS = "from information_schema.processlist where";
 
 /** The id, the client's port, the server's port, and 1 if a statement runs. */
 const TCP_SESSIONS = "select id, substring_index(host, ':', -1), @@port, " +
@@ -71,7 +72,7 @@ const TABLES_IN_USE = "show open tables where In_use > 0 and " +
 
 const UNKNOWN_SESSION = "ERROR 1094 ";
 
-const quote = (text: string, mark: string): string =>
+export const quote = (text: string, mark: string): string =>
   mark + text.replaceAll(mark, mark + mark) + mark;
 
 /**

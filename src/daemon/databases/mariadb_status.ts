@@ -1,10 +1,18 @@
 /** The queries for the replication of MariaDB and MySQL, and the parser of their vertical output. */
-import { type BinlogPosition, type Channel, type MariadbServer, reaches } from "../../model/mod.ts";
+import {
+  type BinlogPosition,
+  type Channel,
+  type MariadbServer,
+  reaches,
+  type SchemaFilter,
+} from "../../model/mod.ts";
+import { filtersIn } from "./mariadb_filters.ts";
+import { SESSIONS } from "./mariadb_orphans.ts";
 
 const VARIABLES = "show global variables where variable_name in ('server_id', 'read_only', " +
   "'slave_parallel_threads', 'slave_parallel_workers', 'replica_parallel_workers', " +
   "'group_replication_group_name'); show global status where variable_name in " +
-  "('Uptime', 'wsrep_cluster_size', 'Ndb_cluster_node_id')";
+  "('Uptime', 'wsrep_cluster_size', 'Ndb_cluster_node_id', 'Slave_skipped_errors')";
 
 /** For MariaDB, and for MySQL since 8.2, since 8.0.22 and before. */
 export const DIALECTS = [
@@ -13,8 +21,6 @@ export const DIALECTS = [
   ["replica", "master"],
   ["slave", "master"],
 ] as const;
-
-export const SESSIONS = "from information_schema.processlist where";
 
 const countOf = (orphans: readonly number[]): string =>
   `select count(*) as Orphans ${SESSIONS} id in (${orphans.join()}) and command <> 'Sleep'`;
@@ -52,6 +58,8 @@ export interface Status extends MariadbServer {
   /** An orphan's statement has not ended, and may still commit. */
   readonly hasOrphans: boolean;
   readonly needsWorkers: boolean;
+  /** Those of its binary log, which affect every replica. */
+  readonly filters: readonly SchemaFilter[];
 }
 
 type Row = ReadonlyMap<string, string>;
@@ -94,7 +102,9 @@ export function readStatus(output: string, last: Status | null): Status | null {
     written: binlog && positionIn(binlog, "File", "Position"),
     isClustered: numberOf("wsrep_cluster_size") + numberOf("Ndb_cluster_node_id") > 0 ||
       (channels.length === 0 && /^[\da-f]/i.test(values.get("group_replication_group_name") ?? "")),
+    ...numberOf("Slave_skipped_errors") > 0 && { hasSkipped: true },
     channels,
+    filters: binlog ? filtersIn(binlog) : [],
     uptime,
     hasOrphans: column("Orphans") > 0,
     needsWorkers: workers > 0 && channels.some((one) => !reaches(one.applied, one.received)),
@@ -108,6 +118,7 @@ function channelIn(row: Row, earlier: readonly Channel[], areWorkersIdle: boolea
   const received = positionIn(row, "Master_Log_File", "Read_Master_Log_Pos");
   const isDrained = areWorkersIdle && reaches(last?.received, received) &&
     /has read all relay log/.test(row.get("Slave_SQL_Running_State") ?? "");
+  const filters = filtersIn(row);
   return {
     serverId,
     link: thread === "Yes" ? "up" : thread === "No" ? "stopped" : "connecting",
@@ -116,5 +127,6 @@ function channelIn(row: Row, earlier: readonly Channel[], areWorkersIdle: boolea
     isDrained,
     received,
     applied: positionIn(row, "Relay_Master_Log_File", "Exec_Master_Log_Pos"),
+    ...filters.length > 0 && { filters },
   };
 }

@@ -8,7 +8,14 @@ import { runProgram } from "../../host/process/program.ts";
 import { bootNow } from "../../host/system/clock.ts";
 import { PeriodicTask } from "../../host/system/periodic_task.ts";
 import { awaitWithTimeout } from "../../host/system/time_limit.ts";
-import type { DatabaseReport, MariadbServer, Millis } from "../../model/mod.ts";
+import {
+  channelFrom,
+  type DatabaseReport,
+  type MariadbServer,
+  type Millis,
+  type NodeName,
+} from "../../model/mod.ts";
+import { findOmitted } from "./mariadb_filters.ts";
 import { type Answer, endSessions, findOrphans, type Shell } from "./mariadb_orphans.ts";
 import {
   DIALECTS,
@@ -52,6 +59,7 @@ export class MariadbWatch {
 
   constructor(
     readonly client: string,
+    private readonly peers: () => ReadonlyMap<NodeName, MariadbServer | undefined>,
     private readonly onChange: () => void,
     private readonly timeout: Millis = TIMEOUT,
   ) {
@@ -117,13 +125,14 @@ export class MariadbWatch {
     if (query !== this.#queries) return;
     await this.#endOrphans();
     const output = failure ?? await this.#query();
-    if (query !== this.#queries) return;
     const status = readStatus(output, this.#last);
+    const omitted = status ? await this.#findOmitted(status) : undefined;
+    if (query !== this.#queries) return;
     // A server that restarts uses its session ids again.
     if (!status?.hasOrphans) this.#cut = [];
     if (status === null) return this.#publish(this.#unanswered(output));
     this.#last = status;
-    const { uptime: _, needsWorkers: __, hasOrphans, ...server } = status;
+    const { uptime: _, needsWorkers: __, filters: ___, hasOrphans, ...server } = status;
     if (!hasOrphans) this.#orphans = [];
     const final = this.facts.mariadb?.final;
     const isCommitting = final === undefined && server.written !== undefined && hasOrphans;
@@ -132,9 +141,20 @@ export class MariadbWatch {
       ...isBroken && { isBroken },
       mariadb: {
         ...server,
+        omitted,
         ...isCommitting ? { isCommitting } : { final: final ?? server.written },
       },
     });
+  }
+
+  /** A failed query leaves the last result. */
+  async #findOmitted({ serverId, filters }: Status): Promise<MariadbServer["omitted"]> {
+    const byNode = [...this.peers()].map(([node, peer]) =>
+      [node, [...filters, ...channelFrom(serverId, peer)?.filters ?? []]] as const
+    );
+    const found = await findOmitted(this.client, new Map(byNode), this.#shell);
+    if (found === null) return this.facts.mariadb?.omitted;
+    return found.size > 0 ? Object.fromEntries(found) : undefined;
   }
 
   async #query(): Promise<string> {

@@ -10,6 +10,15 @@ import { type Infer, WHOLE_NUMBER_SCHEMA as NUMBER } from "../schema.ts";
 export const BINLOG_POSITION_SCHEMA = v.object({ file: NUMBER, offset: NUMBER });
 export interface BinlogPosition extends Infer<typeof BINLOG_POSITION_SCHEMA> {}
 
+const FILTER_SCHEMA = v.object({
+  /** It passes only the schemas that match. Otherwise, it drops those. */
+  isAllowlist: v.boolean(),
+  /** In the syntax of LIKE. */
+  patterns: v.array(v.string()),
+});
+/** A replication filter's effect on whole schemas. */
+export interface SchemaFilter extends Infer<typeof FILTER_SCHEMA> {}
+
 const CHANNEL_SCHEMA = v.object({
   /** The `server_id` of its source. */
   serverId: NUMBER,
@@ -22,6 +31,7 @@ const CHANNEL_SCHEMA = v.object({
   isDrained: v.optional(v.boolean()),
   received: BINLOG_POSITION_SCHEMA,
   applied: BINLOG_POSITION_SCHEMA,
+  filters: v.optional(v.array(FILTER_SCHEMA)),
 });
 export interface Channel extends Infer<typeof CHANNEL_SCHEMA> {}
 
@@ -37,6 +47,10 @@ export const MARIADB_SCHEMA = v.object({
   isCommitting: v.optional(v.boolean()),
   /** The first `written` that was read after that removal and those statements. */
   final: v.optional(BINLOG_POSITION_SCHEMA),
+  /** For each other node, a schema of this server whose writes a filter keeps from that node. */
+  omitted: v.optional(v.record(v.string(), v.string())),
+  /** It has dropped a write after an error, at which its replication would otherwise have stopped. */
+  hasSkipped: v.optional(v.boolean()),
   /** Absent unless the server answers. */
   channels: v.optional(v.array(CHANNEL_SCHEMA)),
 });

@@ -16,6 +16,8 @@ const OBJECTION_SCHEMA = v.object({
   isBesidePrimary: v.optional(v.boolean()),
   /** The state of MariaDB's replication from the rival. `unreadable` is about the rival itself. */
   replication: v.optional(v.picklist(["lagging", "stopped", "absent", "unreadable"])),
+  /** Why the server lacks writes although it has reached their position. */
+  omission: v.optional(v.string()),
 });
 
 export interface Objection extends Infer<typeof OBJECTION_SCHEMA> {}
@@ -55,8 +57,9 @@ export function describeOutdatedReplica(replica: OutdatedReplica): string {
 
 function describeObjection(
   node: NodeName,
-  { finding, rival, setting, replication }: Objection,
+  { finding, rival, setting, replication, omission }: Objection,
 ): string {
+  if (omission) return `the server on ${node} lacks writes from ${rival}, because ${omission}`;
   if (replication !== undefined) {
     return {
       lagging: `the server on ${node} has not applied all writes from ${rival}`,
@@ -95,6 +98,7 @@ export function standbyRemedy({ unit, node, objection }: OutdatedReplica): strin
   if (objection?.setting !== undefined) {
     return `run ALTER SYSTEM RESET ${objection.setting} on every node, then: hb restart ${unit}`;
   }
+  if (objection?.omission) return `remove that setting, and copy the data to ${node} again`;
   if (objection?.replication === "unreadable") {
     const wayOut = objection.rival === node ? "" : " and its disk space, or stop that server";
     return `check the server on ${objection.rival}${wayOut}`;

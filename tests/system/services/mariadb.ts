@@ -89,13 +89,22 @@ export const MARIADB: Service = {
     // The client abandons its own connections to a frozen server, and must not be blocked for that.
     await pair.shell("mariadb -e 'set global max_connect_errors = default'");
     const { standby } = pair;
-    await standby.shell("mariadb -e 'stop slave sql_thread'");
-    // The daemon queries the server every second.
-    await sleepMillis(2000);
-    const { code, output } = await standby.hb("move", pair.group, standby.name);
-    assertEquals(code, 1, output);
-    assertMatch(output, /replication from \S+ has stopped/);
-    await standby.shell("mariadb -e 'start slave'");
+    const filter = (names: string): string =>
+      `stop slave; set global replicate_do_db = '${names}'; start slave`;
+    for (
+      const [sql, refusal] of [
+        ["stop slave sql_thread", /replication from \S+ has stopped/],
+        [filter("blog"), /filter omits the database shop/],
+      ] as const
+    ) {
+      await standby.shell(`mariadb -e "${sql}"`);
+      // Each daemon queries its server every second.
+      await sleepMillis(3000);
+      const { code, output } = await standby.hb("move", pair.group, standby.name);
+      assertEquals(code, 1, output);
+      assertMatch(output, refusal);
+    }
+    await standby.shell(`mariadb -e "${filter("shop")}"`);
     await pair.awaitHealthy();
   },
 };

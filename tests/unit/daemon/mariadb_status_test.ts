@@ -1,9 +1,11 @@
 import { assert, assertEquals } from "@std/assert";
 import { mariadbUnitsIn } from "../../../src/daemon/agent/unit_overrides.ts";
 import { readStatus, type Status } from "../../../src/daemon/databases/mariadb_status.ts";
+import { findOmitted } from "../../../src/daemon/databases/mariadb_filters.ts";
 import { orphansIn } from "../../../src/daemon/databases/mariadb_orphans.ts";
 import { MariadbWatch } from "../../../src/daemon/databases/mariadb_watch.ts";
 import { holdsWithin } from "../../../src/daemon/databases/probe.ts";
+import { asNodeName } from "../../../src/model/mod.ts";
 
 const CHANNEL = {
   Master_Log_File: "mysqld-bin.000012",
@@ -78,6 +80,38 @@ Deno.test("a relay log is drained once nothing arrives, and every thread is idle
   );
 });
 
+Deno.test("a filter omits a schema only if that has the clients' tables", async () => {
+  const shell = (_: string, sql: string) => {
+    const names = sql === "show databases"
+      ? ["blog", "empty", "my_shop", "mysql", "percona"]
+      : ["blog", "my_shop"].filter((name) => sql.includes(`'${name}'`));
+    return Promise.resolve({ output: names.join("\n"), hasEnded: true, isGood: true });
+  };
+  const node = asNodeName("n2");
+  for (
+    const [columns, schema] of [
+      [{ Replicate_Do_DB: "my_shop" }, "blog"],
+      [{ Replicate_Do_DB: "my_shop,blog", Replicate_Ignore_DB: "blog" }],
+      [{ Replicate_Ignore_DB: "mysql,blog" }, "blog"],
+      [{ Replicate_Ignore_DB: "mysql,percona,empty,bl_g" }],
+      [{ Replicate_Do_Table: "blog.posts" }, "blog"],
+      [{ Replicate_Wild_Do_Table: "bl%.%" }, "my_shop"],
+      [{ Replicate_Wild_Do_Table: "bl_g.%,my\\_shop.%" }],
+      [{ Replicate_Wild_Ignore_Table: "my%.%" }, "my_shop"],
+      [{
+        Replicate_Wild_Ignore_Table: "mysql.%,%.cache%",
+        Replicate_Ignore_Table: "blog.sessions",
+      }],
+      [{ Replicate_Rewrite_DB: "blog->old" }, "blog"],
+      [{ Replicate_Rewrite_DB: "(other,blog),(my_shop,old)" }, "my_shop"],
+    ] as const
+  ) {
+    const { filters = [] } = readStatus(outputOf(columns), null)!.channels[0]!;
+    const found = await findOmitted("", new Map([[node, filters]]), shell);
+    assertEquals(found!.get(node), schema, JSON.stringify(columns));
+  }
+});
+
 /** Watches a client that prints the file `reply`, and then runs the file `then`. */
 async function withWatch(
   test: (
@@ -93,7 +127,7 @@ async function withWatch(
   };
   reply(outputOf());
   Deno.writeTextFileSync(`${dir}/client`, `cd ${dir}; echo "$*" >log; cat reply; . ./then`);
-  const watch = new MariadbWatch(`sh ${dir}/client`, () => {}, 500);
+  const watch = new MariadbWatch(`sh ${dir}/client`, () => new Map(), () => {}, 500);
   try {
     await test(watch, reply, () => Deno.readTextFileSync(`${dir}/log`));
   } finally {

@@ -54,6 +54,17 @@ interface Sighting {
 /** `lost`: only the record can tell whether the replica has missed writes. */
 export type Finding = Objection | "complete" | "lost";
 
+/** A replica's position also passes the writes that it drops. */
+function omissionOn(
+  node: NodeName,
+  source: MariadbServer | undefined,
+  replica: MariadbServer | undefined,
+): string | null {
+  const schema = new Map(Object.entries(source?.omitted ?? {})).get(node);
+  if (schema !== undefined) return `a replication filter omits the database ${schema}`;
+  return replica?.hasSkipped ? "slave_skip_errors has dropped some" : null;
+}
+
 export class MariadbReplicas {
   readonly #sightings = new Map<string, Sighting>();
   readonly #paces = new Map<string, Map<NodeName, Record<"receives" | "applies", Pace>>>();
@@ -129,6 +140,8 @@ export class MariadbReplicas {
     const object = (replication: Objection["replication"], rival = source): Objection => (
       { finding: "behind", rival, replication }
     );
+    const omission = omissionOn(node, from, replica);
+    if (omission !== null) return { ...object("absent"), omission };
     const isRunning = channel?.isApplying && channel.link !== "stopped";
     const behind = replica?.channels === undefined
       ? own?.isPending ? object("lagging") : object("unreadable", node)
@@ -220,6 +233,8 @@ export class MariadbReplicas {
   ): readonly [receives: ReplicaState, applies: ReplicaState] {
     const paces = getOrInsertComputed(this.#paces, group.name, () => new Map());
     if (source?.isClustered) return ["following", "following"];
+    const replica = this.#reportOn(node, group)?.mariadb;
+    if (omissionOn(node, source, replica) !== null) return ["away", "away"];
     // A replica misses nothing while its source takes no writes.
     if (source?.state !== "writable" && source?.state !== "refusing") {
       paces.delete(node);
@@ -229,8 +244,7 @@ export class MariadbReplicas {
       { receives: new Pace(RECEIVE_WITHIN), applies: new Pace(APPLY_WITHIN) }
     ));
     const { written, serverId } = source;
-    const { link, received, applied } =
-      channelFrom(serverId, this.#reportOn(node, group)?.mariadb) ?? {};
+    const { link, received, applied } = channelFrom(serverId, replica) ?? {};
     const state = receives.update(written, link === "up" ? received : undefined, now);
     const hasMissed = link === "stopped" && !reaches(received, written);
     return [hasMissed ? "away" : state, applies.update(written, applied, now)];

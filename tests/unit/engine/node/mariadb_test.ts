@@ -187,6 +187,27 @@ Deno.test("no planned command goes to a server that does not replicate", () => {
   }
 });
 
+Deno.test("a server that has dropped writes gets the address only with consent", () => {
+  const cases = [
+    [{ source: { omitted: { [n2]: "blog" } } }, /n2 lacks writes.*filter omits the database blog/],
+    [{ replica: { hasSkipped: true } }, /n2 lacks writes.*slave_skip_errors/],
+  ] as const;
+  for (const [facts, problem] of cases) {
+    for (const fail of ["crashSource", "stopServer"] as const) {
+      const pair = Object.assign(new Servers(), facts);
+      pair.pass(1000);
+      assertMatch(pair.nagios(), problem);
+      for (const request of [MOVE, STANDBY]) assertMatch(pair.command(request) ?? "", problem);
+      assertEquals(pair[fail](), []);
+      assertEquals([pair.sendRequest(n2, CONSENT), pair.pass(1000)], [null, [n2]]);
+    }
+    const pair = Object.assign(new Servers(), facts);
+    pair.pass(1000);
+    Object.assign(pair, { source: {}, replica: {} }).pass(1000);
+    assertEquals([pair.command(MOVE), pair.pass(400)], [null, [n2]]);
+  }
+});
+
 Deno.test("a survivor that has only lost its source takes over, after its relay log", () => {
   for (const fail of ["crashSource", "stopServer"] as const) {
     assertEquals(new Servers()[fail](), [n2]);
