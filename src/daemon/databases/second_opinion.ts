@@ -63,15 +63,12 @@ export class SecondOpinion {
   async #overrule(
     operation: ResourceAgentOperation,
     outcome: RawAgentRunResult,
-    { server, isReplicated, isResponsive }: Instance,
+    instance: Instance,
   ): Promise<RawAgentRunResult> {
     const { id } = operation.resource;
-    if (outcome.kind === "notSpawned" || isVerdictOfOwnQuery(operation, outcome)) return outcome;
-    // An operation that ends before its timeout was cancelled.
-    if (outcome.kind === "timedOut" && (!isResponsive || outcome.after < operation.timeout - 100)) {
-      return outcome;
-    }
-    const answer = await server.ask();
+    const { isReplicated } = instance;
+    if (outcome.kind === "notSpawned") return outcome;
+    const answer = await answerAgainst(operation, outcome, instance);
     const isPrimary = isReplicated ? answer?.isPrimary ?? this.#isPrimary.get(id) : false;
     if (answer === null || isPrimary === undefined) return outcome;
     const problem = describeProblem(outcome, answer);
@@ -104,6 +101,21 @@ export class SecondOpinion {
 }
 
 type Failure = Exclude<RawAgentRunResult, { readonly kind: "notSpawned" }>;
+
+/** Returns null if the failure stands. */
+async function answerAgainst(
+  operation: ResourceAgentOperation,
+  failure: Failure,
+  { server, isResponsive }: Instance,
+): Promise<Answer | null> {
+  if (failure.kind === "timedOut") {
+    // An operation that ends before its timeout was cancelled.
+    if (failure.after < operation.timeout - 100) return null;
+    if (server.isOverloaded(operation.timeout)) return { isPrimary: undefined, refusal: null };
+    if (!isResponsive) return null;
+  }
+  return isVerdictOfOwnQuery(operation, failure) ? null : await server.ask();
+}
 
 /**
  * `monitor_sql` is the administrator's own test. psql's status 2 means that it never ran. A monitor

@@ -13,6 +13,8 @@ export interface Answer {
 
 export interface Server {
   ask(): Promise<Answer | null>;
+  /** True if only the host's load explains a timeout of this length. See `overload.ts`. */
+  isOverloaded(period: Millis): boolean;
   /** Finds a server that runs, even if it refuses every client. */
   find(): Promise<Pick<Answer, "isPrimary"> | null>;
   /** Returns false if the server still runs after that time. */

@@ -1,5 +1,7 @@
 /** Tests that a server which answers overrules its agent, and that no other does. */
 import { assertEquals } from "@std/assert";
+import { servesUnderOverload } from "../../../src/daemon/databases/overload.ts";
+import { sleep } from "../../../src/daemon/databases/probe.ts";
 import { SecondOpinion } from "../../../src/daemon/databases/second_opinion.ts";
 import type { Answer } from "../../../src/daemon/databases/server.ts";
 import type {
@@ -26,6 +28,7 @@ async function review(
     opinion = new SecondOpinion(() => {}),
     params = {},
     stops = true,
+    isOverloaded = false,
     found = answer as Pick<Answer, "isPrimary"> | null,
     ...instance
   } = {},
@@ -33,6 +36,7 @@ async function review(
   let note = "";
   const server = {
     ask: () => Promise.resolve(answer),
+    isOverloaded: () => isOverloaded,
     find: () => Promise.resolve(found),
     stop: () => Promise.resolve((note = " stopped") && stops),
   };
@@ -69,6 +73,29 @@ Deno.test("a timeout is overruled only if hb's own queries work", async () => {
   assertEquals(await review("monitor", timedOut(0), PRIMARY), "timedOut");
   const frozen = { isResponsive: false } as object;
   assertEquals(await review("monitor", timedOut(TIMEOUT), PRIMARY, frozen), "timedOut");
+});
+
+Deno.test("a timeout on an overloaded host is overruled, although no query works", async () => {
+  const busy = { opinion: new SecondOpinion(() => {}), isOverloaded: true, isResponsive: false };
+  await review("promote", exited(0), null, busy);
+  assertEquals(await review("monitor", timedOut(TIMEOUT), null, busy), "8 it has timed out");
+  assertEquals(await review("monitor", timedOut(0), null, busy), "timedOut");
+  assertEquals(await review("monitor", exited(7), null, busy), "7");
+});
+
+Deno.test("overload needs both runnable tasks and recent data from the server", async () => {
+  using listener = Deno.listen({ hostname: "127.0.0.1", port: 0 });
+  const { port } = listener.addr;
+  using client = await Deno.connect({ hostname: "127.0.0.1", port });
+  using served = await listener.accept();
+  const [runnable, blocked] = ["9000 1 1 9000/9100 5", "9000 1 1 2/9100 5"];
+  await client.write(new Uint8Array(1));
+  assertEquals(servesUnderOverload(port, TIMEOUT, runnable), false);
+  await served.write(new Uint8Array(1));
+  assertEquals(servesUnderOverload(port, TIMEOUT, runnable), true);
+  assertEquals(servesUnderOverload(port, TIMEOUT, blocked), false);
+  await sleep(200);
+  assertEquals(servesUnderOverload(port, 100, runnable), false);
 });
 
 Deno.test("a server that hides its role keeps the one that its agent has confirmed", async () => {

@@ -2,6 +2,7 @@
 import { runProgram } from "../../../host/process/program.ts";
 import { type Millis, PGSQL_LOGIN_OPTION, pgsqlServerOf } from "../../../model/mod.ts";
 import { ownCommand } from "../../../host/system/own_process.ts";
+import { servesUnderOverload } from "../overload.ts";
 import { ENV, holdsWithin, idsOf, type Params, TIMEOUT, valuesIn } from "../probe.ts";
 import type { Answer, Server } from "../server.ts";
 import { visitProcesses } from "./pgsql_processes.ts";
@@ -46,6 +47,10 @@ export class PgsqlServer implements Server {
     const remedy = `Let the user ${owner} log in to ${database} without a prompt, as with this ` +
       `first line in pg_hba.conf and a reload: local all ${owner} peer`;
     return { isPrimary: isPrimaryIn(output), refusal, ...refusal === "login" && { remedy } };
+  }
+
+  isOverloaded(period: Millis): boolean {
+    return servesUnderOverload(Number(pgsqlServerOf(this.params).port), period);
   }
 
   async find(): ReturnType<Server["find"]> {

@@ -1,5 +1,6 @@
 /** Asks a Redis server for a sign of life, or stops it. */
 import { type Millis, RESTART_LOADS_PASSWORD } from "../../../model/mod.ts";
+import { servesUnderOverload } from "../overload.ts";
 import { holdsWithin, type Params, runAs } from "../probe.ts";
 import type { Answer, Server } from "../server.ts";
 import { readRedisConfig, userOf } from "./redis_files.ts";
@@ -30,6 +31,10 @@ export class RedisServer implements Server {
     const remedy = `Set requirepass in ${file} to the server's password, ` +
       (isEdited ? RESTART_LOADS_PASSWORD : "and allow INFO");
     return REFUSED_LOGIN.test(text) ? { isPrimary: undefined, refusal: "login", remedy } : null;
+  }
+
+  isOverloaded(period: Millis): boolean {
+    return servesUnderOverload(Number(this.params["port"] || 6379), period);
   }
 
   async find(): ReturnType<Server["find"]> {
