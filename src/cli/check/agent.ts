@@ -12,9 +12,11 @@ import {
   asResourceId,
   formatAgentRef,
   INFINITY,
+  isPgsql,
   isVirtualIp,
   type Millis,
   parseAgentRef,
+  pgsqlServerOf,
   type ResourceConfig,
 } from "../../model/mod.ts";
 import { parseDurationMillis, VIP_PARAMS } from "../../config/mod.ts";
@@ -58,9 +60,22 @@ export const agentCommand: Command = {
     const trial = readTrial(given, io);
     if (!trial.ok) return printUsageError("agent", trial.problem, io);
     if (given.operands[0] === "meta") return await showMetadata(trial.value, io);
-    const rows = given.operands[0] === "validate"
-      ? await validate({ ...trial.value, resource: withHostChecks(trial.value.resource) }, io)
-      : await testAgent(trial.value, given.flags.has("cycle"), io);
+    const isTest = given.operands[0] === "test";
+    const cycle = isTest && given.flags.has("cycle");
+    const result = await withSpareConfig(
+      trial.value.resource,
+      cycle,
+      io,
+      (resource) =>
+        isTest
+          ? testAgent({ ...trial.value, resource }, cycle, io)
+          : validate({ ...trial.value, resource: withHostChecks(resource) }, io),
+    );
+    if (!result.ok) {
+      io.printError(`Cannot copy the server's configuration: ${result.problem}`);
+      return ExitCode.couldNot;
+    }
+    const rows = result.value;
     if (rows.length === 0) {
       io.printError("Cannot validate the parameters: only OCF agents support validation");
       return ExitCode.couldNot;
@@ -140,6 +155,30 @@ export const withHostChecks = (resource: ResourceConfig): ResourceConfig => ({
   ...resource,
   params: { OCF_CHECK_LEVEL: "10", ...resource.params },
 });
+
+/**
+ * Every action of `pgsql` makes this file include others, which only its start creates. PostgreSQL
+ * could then neither start nor reload without hb.
+ */
+export const pgsqlConfigOf = ({ params }: ResourceConfig): string =>
+  params["config"] || `${pgsqlServerOf(params).data}/postgresql.conf`;
+
+/** Gives `pgsql` a copy of `pgsqlConfigOf`, unless the server will start with that file. */
+async function withSpareConfig(
+  resource: ResourceConfig,
+  cycle: boolean,
+  io: CliIo,
+  run: (resource: ResourceConfig) => Promise<readonly Row[]>,
+): Promise<Result<readonly Row[], string>> {
+  // The agent starts a replicating server only in a clone.
+  const starts = cycle && !resource.params["rep_mode"]?.endsWith("sync");
+  const text = isPgsql(resource.agent) && !starts && await io.readOldFile(pgsqlConfigOf(resource));
+  if (!text || !text.ok) return ok(await run(resource));
+  const copy = await io.createDraft("postgresql.conf", text.value);
+  if (!copy.ok) return copy;
+  const params = { ...resource.params, config: copy.value.path };
+  return ok(await run({ ...resource, params }).finally(copy.value.remove));
+}
 
 async function list(io: CliIo): Promise<ExitCode> {
   io.print(["hb:vip", "ocf:hb:check", ...await installedAgents(io)]);

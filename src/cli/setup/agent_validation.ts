@@ -19,11 +19,10 @@ import {
   findSecretsInParams,
   formatAgentRef,
   isPgsql,
-  pgsqlServerOf,
   redactSecretsInText,
   type ResourceConfig,
 } from "../../model/mod.ts";
-import { withHostChecks } from "../check/agent.ts";
+import { pgsqlConfigOf, withHostChecks } from "../check/agent.ts";
 import type { CliIo } from "../io.ts";
 import { type RootShellHost, sh } from "../ssh/host.ts";
 import type { ProcedureStep } from "../ssh/procedure.ts";
@@ -98,12 +97,8 @@ async function whyRejected(
   return reason || text;
 }
 
-/**
- * The validation of `pgsql` makes postgresql.conf include files that only its start creates.
- * PostgreSQL could then neither start nor reload without hb.
- */
-function useCopyOfPgsqlConfig({ params }: ResourceConfig): string {
-  const file = params["config"] || `${pgsqlServerOf(params).data}/postgresql.conf`;
+function useCopyOfPgsqlConfig(resource: ResourceConfig): string {
+  const file = pgsqlConfigOf(resource);
   return sh`if [ -f ${file} ]; then
   copy=$(mktemp); trap 'rm -f "$copy"' EXIT
   cat ${file} >"$copy"; export OCF_RESKEY_config="$copy"

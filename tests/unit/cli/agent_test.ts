@@ -3,6 +3,7 @@ import { main } from "../../../src/cli/mod.ts";
 import type { CliIo } from "../../../src/cli/io.ts";
 import { productionCliIo } from "../../../src/cli/production_io.ts";
 import { ok } from "../../../src/base/mod.ts";
+import type { ResourceConfig } from "../../../src/model/mod.ts";
 import { exitedOutcome, fakeIo } from "./fake_io.ts";
 
 /**
@@ -52,6 +53,30 @@ Deno.test("hb agent test marks a failed step and exits with 1", async () => {
   const { code, text, complaints } = await tryOut("lsb:x --cycle", { runOperation });
   assertEquals([code, complaints], [1, "1 of 9 steps failed"]);
   assertMatch(text, /stop again +1 .*← expected: ok/);
+});
+
+Deno.test("hb agent gives pgsql a copy of its configuration, unless it starts the server", async () => {
+  const config = await Deno.makeTempFile();
+  const { readOldFile, createDraft } = productionCliIo;
+  const edit = ({ params }: ResourceConfig) => {
+    Deno.writeTextFileSync(params["config"]!, "include", { append: true });
+    return Promise.resolve(exitedOutcome(7));
+  };
+  const runOperation: CliIo["runOperation"] = ({ resource }) => edit(resource);
+  const io = fakeIo({ changes: { readOldFile, createDraft, queryAgent: edit, runOperation } });
+  for (
+    const [words, isEdited] of [
+      [["validate", "rep_mode=slave"], false],
+      [["test", "rep_mode=sync"], false],
+      [["test", "rep_mode=async", "--cycle"], false],
+      [["test", "rep_mode=slave", "--cycle"], true],
+    ] as const
+  ) {
+    const [verb, ...rest] = words;
+    await main(["agent", verb, "ocf:heartbeat:pgsql", `config=${config}`, ...rest], io);
+    assertEquals(Deno.readTextFileSync(config) !== "", isEdited, words.join(" "));
+  }
+  await Deno.remove(config);
 });
 
 Deno.test("hb agent meta lists the parameters of hb:vip within 80 columns", async () => {
