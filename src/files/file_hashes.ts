@@ -13,28 +13,38 @@ import {
 import { applyLinkRule } from "./user_links.ts";
 
 export interface FileHashes {
-  /** The SHA-256 of each regular file, or the size of a large one. It may reveal a weak secret. */
+  /** The SHA-256 of each regular file, or its size beyond the limit. It may reveal a weak secret. */
   readonly hashes: ReadonlyMap<string, string>;
+  /** The hashes of the large files, by a *state* that changes with a file's content. */
+  readonly large: ReadonlyMap<string, string>;
   /** The first limit that made the result less exact, or null. */
   readonly limit: string | null;
   /** True if `user_links.ts` has left files out. */
   readonly hasRefusedLink: boolean;
 }
 
+interface HashOptions {
+  /** A lower limit on the entries, which includes certbot's history. */
+  readonly maxListed?: number;
+  /** `large` of an earlier result. Those files are not read again. */
+  readonly known?: FileHashes["large"];
+}
+
 const MIB = 1024 * 1024;
-const MAX_FILE_BYTES = 4 * MIB;
+/** A larger file is *large*. It gets the room that the others leave. */
+const MAX_SMALL_BYTES = 4 * MIB;
 const MAX_TOTAL_BYTES = 1024 * MIB;
+const TOO_LARGE = `the files exceed ${MAX_TOTAL_BYTES / MIB} MiB`;
+const PRINT_STATE = ["stat", "-L", "-c", "%d %i %s %y %z"] as const;
 
 /**
  * Follows symbolic links by the rule of `user_links.ts`. It skips missing paths, link loops, FIFOs,
  * sockets and devices.
- *
- * @param maxListed a lower limit on the entries, which includes certbot's history.
  */
 export async function hashFiles(
   selection: FileSelection,
   run: RunUtility,
-  maxListed?: number,
+  { maxListed, known }: HashOptions = {},
 ): Promise<Result<FileHashes, string>> {
   const local = await listLocal(selection, run, maxListed);
   if (!local.ok) return local;
@@ -42,21 +52,33 @@ export async function hashFiles(
   if (!followed.ok) return followed;
   const { entries, refusedLink } = followed.value;
   const files = entries.filter(({ type }) => type === "f");
-  const small = files.filter(({ size }) => size <= MAX_FILE_BYTES);
-  const large = files.filter(({ size }) => size > MAX_FILE_BYTES);
-  if (small.reduce((sum, { size }) => sum + size, 0) > MAX_TOTAL_BYTES) {
-    const largest = largestAmong(entries, ({ size }) => size > MAX_FILE_BYTES ? 0 : size);
-    return refuse(`the files exceed ${MAX_TOTAL_BYTES / MIB} MiB${largest}`);
+  const large = files.filter(({ size }) => size > MAX_SMALL_BYTES);
+  const smallSize = ({ size }: Entry): number => size > MAX_SMALL_BYTES ? 0 : size;
+  let room = files.reduce((left, file) => left - smallSize(file), MAX_TOTAL_BYTES);
+  if (room < 0) return refuse(TOO_LARGE + largestAmong(entries, smallSize));
+  // The order must be the same on every node.
+  large.sort((one, other) => one.size - other.size || (one.path < other.path ? -1 : 1));
+  const fitting = large.filter(({ size }) => (room -= size) >= 0);
+  const unread = large.slice(fitting.length);
+  const states = await linePerPath(PRINT_STATE, fitting.map(({ path }) => path), run);
+  if (!states.ok) return states;
+  const hashes = new Map(unread.map(({ path, size }) => [path, `${size} bytes`]));
+  for (const [at, { path }] of fitting.entries()) {
+    const hash = known?.get(states.value[at]!);
+    if (hash !== undefined) hashes.set(path, hash);
   }
-  const sums = await linePerPath(["sha256sum"], small.map(({ path }) => path), run);
+  const paths = files.map(({ path }) => path).filter((path) => !hashes.has(path));
+  const sums = await linePerPath(["sha256sum"], paths, run);
   if (!sums.ok) return sums;
+  // sha256sum starts a line with a backslash if the name contains one.
+  for (const [at, path] of paths.entries()) {
+    hashes.set(path, sums.value[at]?.match(/\w+/)?.[0] ?? "");
+  }
   return ok({
-    hashes: new Map([
-      // sha256sum starts a line with a backslash if the name contains one.
-      ...small.map(({ path }, at) => [path, sums.value[at]?.match(/\w+/)?.[0] ?? ""] as const),
-      ...large.map(({ path, size }) => [path, `${size} bytes`] as const),
-    ]),
+    hashes,
+    large: new Map(fitting.map(({ path }, at) => [states.value[at]!, hashes.get(path)!])),
     limit: entries.map(limitOf).find((limit) => limit !== null) ??
+      (unread[0] && `${TOO_LARGE}, so only the size of ${unread[0].path} is compared`) ??
       (refusedLink &&
         `${refusedLink} leads through a user's link to private files of another owner`),
     hasRefusedLink: refusedLink !== null,
@@ -71,15 +93,14 @@ export async function listSelectedFiles(
   const listed = await listLocal(selection, run);
   return !listed.ok ? listed : ok({
     paths: listed.value.filter(({ type }) => type !== "?").map(({ path }) => path),
-    limit: listed.value.filter(({ type }) => type !== "f").map(limitOf).find(Boolean) ?? null,
+    limit: listed.value.map(limitOf).find(Boolean) ?? null,
   });
 }
 
-function limitOf({ type, depth, size, path }: Entry): string | null {
+function limitOf({ type, depth, path }: Entry): string | null {
   if (type === "?") return "a file with an unprintable name is skipped";
-  if (type === "d" && depth === MAX_DEPTH) return `${path} is ${MAX_DEPTH} levels deep and skipped`;
-  return type === "f" && size > MAX_FILE_BYTES
-    ? `${path} exceeds ${MAX_FILE_BYTES / MIB} MiB, so only its size is compared`
+  return type === "d" && depth === MAX_DEPTH
+    ? `${path} is ${MAX_DEPTH} levels deep and skipped`
     : null;
 }
 

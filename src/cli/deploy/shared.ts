@@ -31,7 +31,7 @@ export const wasCompared = ({ selection: [roots, exclude] }: Shared, path: strin
   roots.some((root) => isWithin(path, root)) && !isExcluded(path, exclude) &&
   !CERTBOT_BOOKKEEPING.includes(certbotDirectoryOf(path));
 
-/** False for a mark, and for a large file, of which the daemon saves only the size. */
+/** False for a mark, and for a file of which the daemon has saved only the size. */
 export const isDigest = (hash: string): boolean => /^[\da-f]{64}$/.test(hash);
 
 export const hashOf = (entry: Entry | null): string | undefined =>

@@ -1,11 +1,12 @@
 /** Hashes the compared files through the real child process. */
-import { assertEquals, assertMatch } from "@std/assert";
+import { assertEquals, assertMatch, assertNotEquals } from "@std/assert";
 import { clusterMounts, hashComparedFiles } from "../../../src/daemon/checks/observe/files.ts";
 import { FileScanner } from "../../../src/daemon/checks/observe/scanner.ts";
 import {
   FileComparison,
   findFileDifferences,
 } from "../../../src/engine/node/readiness/file_comparison.ts";
+import { hashFiles } from "../../../src/files/mod.ts";
 import { runHostUtility } from "../../../src/host/process/run_tool.ts";
 import type { RunUtility } from "../../../src/host/system/utility.ts";
 import { asNodeName, type FileDigests, type Instant } from "../../../src/model/mod.ts";
@@ -56,6 +57,36 @@ Deno.test("files are compared by content, and special files, loops and excluded 
     ["*.bak", "ROOT/etc/local"],
   );
   assertEquals(result, { hashes: { "cert.pem": ABC, "a \\ b": ABC }, gaps: "" });
+});
+
+Deno.test("a large file is compared by content, and read again only after a change", async () => {
+  const root = await Deno.realPath(await Deno.makeTempDir());
+  const path = `${root}/map`;
+  const request = { unit: null, preflight: [], compare: [root], compareExclude: [], mounts: [] };
+  const scanner = new FileScanner(HB);
+  const scan = async (): Promise<string> => {
+    await Deno.writeTextFile(`${root}/small`, crypto.randomUUID());
+    const { files, gap } = (await scanner.scan(request)).scan;
+    return gap ?? new Map(files?.own.hashes).get(path)!;
+  };
+  const write = async (letter: string): Promise<void> => {
+    await Deno.writeTextFile(path, letter.repeat(5 * 2 ** 20));
+    await Deno.utime(path, 0, 0);
+  };
+  try {
+    await write("a");
+    const first = await scan();
+    assertMatch(first, /^\w{64}$/);
+    await write("b");
+    assertNotEquals(await scan(), first);
+
+    const { large = [] } = (await scanner.scan(request)).scan;
+    const known = new Map(large.map(([state]) => [state, "remembered"]));
+    const again = await hashFiles({ paths: [root], exclude: [], mounts: [] }, run, { known });
+    assertEquals(again.ok && again.value.hashes.get(path), "remembered");
+  } finally {
+    await Deno.remove(root, { recursive: true });
+  }
 });
 
 Deno.test("files on a file system of the cluster are skipped, also behind a symbolic link", async () => {
@@ -111,10 +142,12 @@ Deno.test("each limit on the compared files is reported", async () => {
     (await hashed("seq 9 | xargs touch; mkdir big; cd big; seq 257 | xargs truncate -s 4M")).gaps,
     /exceed 1024 MiB; the largest directory is .etc.big$/,
   );
-  assertEquals(await hashed("truncate -s 1T big"), {
-    hashes: { big: "1099511627776 bytes" },
-    gaps: "all files of web: /etc/big exceeds 4 MiB, so only its size is compared",
-  });
+  const { hashes, gaps } = await hashed("truncate -s 1T big; truncate -s 5M large");
+  assertMatch(`${hashes?.["big"]}, ${hashes?.["large"]}`, /^1099511627776 bytes, \w{64}$/);
+  assertEquals(
+    gaps,
+    "all files of web: the files exceed 1024 MiB, so only the size of /etc/big is compared",
+  );
   assertMatch((await hashed("mkdir -p 1/2/3/4/5/6/7/8/9")).gaps, /7\/8 is 8 levels deep/);
   assertMatch((await hashed("touch 'a\nb'")).gaps, /unprintable name/);
   assertMatch((await hashed(`touch "$(printf '\\377')"`)).gaps, /unprintable name/);

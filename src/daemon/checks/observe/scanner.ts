@@ -65,14 +65,14 @@ export class FileScanner {
 
   /** Scans run one after another, which limits their memory and keeps their results in order. */
   scan(request: ScanRequest): Promise<ScanOutcome> {
-    const outcome = this.#queue.then(() => this.#scanIfChanged(JSON.stringify(request)));
+    const outcome = this.#queue.then(() => this.#scanIfChanged(request));
     this.#queue = Promise.allSettled([outcome]).then(() => {});
     return outcome;
   }
 
-  async #scanIfChanged(request: string): Promise<ScanOutcome> {
-    const began = bootNow();
-    const last = this.#readings.get(request);
+  async #scanIfChanged(request: ScanRequest): Promise<ScanOutcome> {
+    const [began, name] = [bootNow(), JSON.stringify(request)];
+    const last = this.#readings.get(name);
     for (const [key, { at }] of this.#readings) {
       if (millisBetween(at, began) >= 2 * MAX_AGE) this.#readings.delete(key);
     }
@@ -84,18 +84,18 @@ export class FileScanner {
     if (isSame && millisBetween(last.at, began) < MAX_AGE) {
       return { scan: last.scan, unchangedSince: since, cost: watching };
     }
-    const scan = await this.#runChild(request);
+    const scan = await this.#runChild({ ...request, known: last?.scan.large });
     // A new gap may come from a passing error, so a second scan must confirm it.
     const isSettled = scan.watch === watch && (scan.gap === null || scan.gap === last?.scan.gap);
-    this.#readings.set(request, { scan, at: began, digest: isSettled ? digest : null, since });
+    this.#readings.set(name, { scan, at: began, digest: isSettled ? digest : null, since });
     const cost = scan.watch === null ? millisBetween(began, bootNow()) : watching;
     return { scan, unchangedSince: isSettled && digest !== null ? since : null, cost };
   }
 
-  async #runChild(request: string): Promise<Scan> {
+  async #runChild(request: ScanRequest): Promise<Scan> {
     const outcome = await runProgram(shell(LIMITED, ...this.hb, FILE_SCAN_OPTION), {
       timeout: this.timeout,
-      input: request,
+      input: JSON.stringify(request),
       keep: "stdout",
       keptBytes: MAX_RESULT_BYTES,
     });
