@@ -1,5 +1,6 @@
 /** Redacts secrets in the text of cluster.toml, including those in its comments and templates. */
 import { assert, getOwnProperty } from "../../base/mod.ts";
+import { REDACTED } from "../../model/mod.ts";
 import type { AgentMetadataByName } from "../host/agents.ts";
 import { CLUSTER_TOML_SCHEMA } from "../schema/cluster_schema.ts";
 import type { TomlTableSchema } from "../schema/decode.ts";
@@ -17,18 +18,21 @@ import {
 
 /**
  * Redacts the file. `text` must be a valid configuration.
- * @param keepLines pads a multi-line secret to preserve the line numbers, even if TOML forbids it.
+ * @param isForDiff hides every comment, because no rule recognizes an old password in prose. It also
+ * pads a multi-line secret to preserve the line numbers, even if TOML forbids it.
  */
-export function redactToml(text: string, agents: AgentMetadataByName, keepLines = true): string {
+export function redactToml(text: string, agents: AgentMetadataByName, isForDiff = true): string {
   const spans = tomlSpansOf(text);
   assert(spans !== null, "a valid configuration is valid TOML");
   // If any agent declares a parameter private, treat parameters of that name as secret everywhere.
   // A per-agent lookup would miss resources that inherit their agent from a template.
-  const redacted = redactSpans(spans, secretAgentParameterNames(agents));
+  const redacted = redactSpans(spans, secretAgentParameterNames(agents)).map((span) =>
+    isForDiff && span.path === null ? { ...span, value: `# ${REDACTED}` } : span
+  );
   let [result, position] = ["", 0];
   for (const [index, { path, value, range: [start, end] }] of redacted.entries()) {
     if (value === spans[index]?.value) continue;
-    const lineEnds = keepLines ? text.slice(start, end).replace(/[^\n]/g, "") : "";
+    const lineEnds = isForDiff ? text.slice(start, end).replace(/[^\n]/g, "") : "";
     result += text.slice(position, start) + (path === null ? value : formatTomlValue(value)) +
       lineEnds;
     position = end;

@@ -112,6 +112,22 @@ Deno.test("hb config and its diff redact secrets unless --secrets is given", asy
   }
 });
 
+Deno.test("hb config diff prints comments only with --secrets", async () => {
+  const commented = EMPTY.replace('name = "shop"', 'name = "shop" # was HushAfter') + `
+# Until March, we logged in with HushProse.
+# pin = "HushPin"
+# headers = { X-Id = "HushHeader" }
+# command = ["mysqladmin", "-pHushOption"]
+`;
+  for (const [activeConfig, file] of [[EMPTY, commented], [commented, EMPTY]] as const) {
+    const scene = { activeConfig, files: { "/c.toml": file } };
+    const diff = await hb("config diff", scene);
+    assertEquals(secretsIn(diff), []);
+    assertStringIncludes(diff, 'name = "shop" # ****');
+    assertEquals(secretsIn(await hb("config diff --secrets", scene)), secretsIn(commented));
+  }
+});
+
 Deno.test("the status, the history and the HTTP API contain no secret", async () => {
   const rig = new Rig(parsed(TOML));
   for (const name of rig.names) rig.start(name);
