@@ -101,9 +101,12 @@ export function buildConfig(
     arbiter,
     pings: file.ping.map((each) => buildPingConfig(each, times)),
     alerts: file.alert,
-    notifyScripts: file.notify.map(({ append_state: appendState, ...rest }) => ({
+    notifyScripts: file.notify.map((
+      { append_state: appendState, if_insecure: ifInsecure, ...rest },
+    ) => ({
       ...rest,
       appendState,
+      ifInsecure,
     })),
     runs: file.run.map((run) => ({ ...run, name: supervisedProgramName(run) })),
     heartbeat: buildHeartbeat3CompatConfig(file.compat),

@@ -171,6 +171,7 @@ const NEWER_FIELDS: ReadonlySet<string> = new Set([
   "fencing",
   "headers",
   "heartbeat",
+  "ifInsecure",
   "locations",
   "mail",
   "meta",

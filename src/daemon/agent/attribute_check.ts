@@ -29,6 +29,7 @@ import {
   initializeTrackedFile,
 } from "../checks/probe/tracked_file.ts";
 import { awaitWithTimeout } from "../../host/system/time_limit.ts";
+import { INSECURE, REFUSE_INSECURE } from "./script_security.ts";
 
 const OCF = { success: 0, unimplemented: 3, notInstalled: 5, notConfigured: 6, notRunning: 7 };
 
@@ -77,18 +78,22 @@ export async function runCheckAgentOperation(
   if (result.cause === "exhausted" || signal.aborted) {
     return { kind: "notSpawned", why: result.detail, transient: true };
   }
+  const isInsecure = Boolean(params["if_insecure"]) && result.detail.includes(INSECURE);
+  const hasPassed = isInsecure ? params["if_insecure"] === "pass" : result.verdict === "passed";
   const countsImmediately = hasScore || (before === null && params["init_fail"] !== "true");
   const needed = (param: string): number => countsImmediately ? 1 : Number(params[param] || 1);
   const count = advanceRiseFallCounter(
     before ?? { healthy: false, streak: 0 },
     // A check that cannot run counts as failed, so that the node does not stay eligible for
     // resources.
-    { verdict: result.verdict === "passed" ? "passed" : "failed" },
+    { verdict: hasPassed ? "passed" : "failed" },
     { rise: needed("rise"), fall: needed("fall") },
   );
   if (count.healthy !== before?.healthy || count.streak !== before.streak) writeState(path, count);
   const value = String(hasScore ? score : Number(count.healthy));
-  const checkStatus = count.streak === 0
+  const checkStatus = isInsecure
+    ? statusOf({ ...resource, params: { ...params, warn: "true" } }, false, result.detail)
+    : count.streak === 0
     ? statusOf(resource, count.healthy, result.detail)
     : undefined;
   return { ...exited(OCF.success), attribute: { name, value }, checkStatus };
@@ -143,6 +148,9 @@ async function userOf(
   return userExists.get(fallback) === false ? undefined : fallback;
 }
 
+/** As in keepalived, the first word of a command is its program. */
+const FIRST_WORD = /(?:"[^"]*"|'[^']*'|\\.|[^\s;&|<>()])+/;
+
 async function attempt(
   operation: ResourceAgentOperation,
   host: AgentExecutionEnvironment,
@@ -160,8 +168,10 @@ async function attempt(
   }
   // The command is passed in the environment, because a `pgrep -f` check would otherwise match the
   // shell's own arguments.
-  const command = ["/bin/sh", "-c", 'eval "$OCF_RESKEY_command"'];
-  const env = { ...agentInvocationOf(operation, host)?.env, LC_ALL: "" };
+  const command = ["/bin/sh", "-c", 'eval "$HB_GUARD"; eval "$OCF_RESKEY_command"'];
+  const [program = ""] = FIRST_WORD.exec(params["command"] ?? "") ?? [];
+  const guard = params["if_insecure"] ? `set -- ${program}\n${REFUSE_INSECURE}\nset --` : "";
+  const env = { ...agentInvocationOf(operation, host)?.env, LC_ALL: "", HB_GUARD: guard };
   return {
     result: await runHealthCheckOnce(
       { command, user: await userOf(operation), timeout },

@@ -17,6 +17,7 @@ import {
   runProgram,
 } from "../../host/process/program.ts";
 import { CHILD_PROCESS_BASE_ENV } from "../../host/facts/host.ts";
+import { REFUSE_INSECURE } from "../agent/script_security.ts";
 
 export type NotifyScriptLogger = (level: "info" | "warning", text: string) => void;
 
@@ -101,10 +102,11 @@ const DEFAULT_USER = '[ -n "$USER" ] || USER=$(id -un keepalived_script 2>/dev/n
 
 /** Returns the problem, or null if the script succeeded. */
 async function runScript({ script, command }: Call): Promise<string | null> {
-  const { user, group, timeout } = script;
+  const { user, group, timeout, ifInsecure } = script;
+  const steps = [DEFAULT_USER, ...ifInsecure ? [REFUSE_INSECURE] : [], EXEC_AS_USER_SCRIPT];
   const invocation = {
     programs: ["/bin/sh"] as const,
-    args: ["-c", `${DEFAULT_USER}\n${EXEC_AS_USER_SCRIPT}`, "notify", ...command],
+    args: ["-c", steps.join("\n"), "notify", ...command],
     env: { ...CHILD_PROCESS_BASE_ENV, USER: user ?? "", GROUP: group ?? "" },
   };
   const secrets = findSecretsInParams({ words: command.join(" ") });

@@ -30,5 +30,7 @@ export interface NotifyScript {
    */
   readonly user: string | null;
   readonly group: string | null;
+  /** Null if root also runs a script that another user can modify. */
+  readonly ifInsecure: "skip" | null;
   readonly timeout: Millis;
 }

@@ -193,3 +193,19 @@ command = ["sh", "-c", "echo won >>${fixture.directory}/calls"]`);
   await fixture.logged(3);
   assertEquals(await fixture.finish(), "MASTER 120, won, BACKUP 120, STOP 120");
 });
+
+Deno.test("with if_insecure, root runs no script that another user can modify", async () => {
+  const fixture = new Fixture();
+  const scripts = [0o755, 0o757].map((mode) => {
+    const path = `${fixture.directory}/${mode.toString(8)}`;
+    Deno.writeTextFileSync(path, `#!/bin/sh\necho \${0##*/} >>${fixture.directory}/calls`);
+    Deno.chmodSync(path, mode);
+    return `[[notify]]\nresource = "web"\non = ["BACKUP"]\ncommand = ["${path}"]
+user = "root"\nif_insecure = "skip"\n`;
+  });
+  fixture.start(scripts.join(""));
+  await fixture.play(["stopped", { up: "1" }]);
+  await fixture.logged(3);
+  assertStringIncludes(fixture.log[1]!, "Insecure script");
+  assertEquals((await fixture.finish()).match(/75\d/g)?.join(), "755");
+});

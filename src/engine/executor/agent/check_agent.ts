@@ -67,6 +67,7 @@ const FORMATS: readonly (readonly [readonly string[], RegExp, string])[] = [
     /^(true|false)$/,
     "init_fail, overwrite and warn must be true or false",
   ],
+  [["if_insecure"], /^(pass|fail)$/, "if_insecure must be pass or fail"],
 ];
 
 /**
@@ -128,6 +129,11 @@ status 0, otherwise 0. Clone the resource and test the attribute in a location r
 <parameter name="default_user">
 <longdesc lang="en">If user is not set and this user exists on the node, it runs the command.</longdesc>
 <shortdesc lang="en">User, if it exists</shortdesc>
+<content type="string"/>
+</parameter>
+<parameter name="if_insecure">
+<longdesc lang="en">pass or fail: root does not run the command if another user can modify its first word's program. The check then has this result, and hb warns.</longdesc>
+<shortdesc lang="en">Result of an insecure script</shortdesc>
 <content type="string"/>
 </parameter>
 <parameter name="init_fail">

@@ -7,7 +7,7 @@
  */
 import { type KeepalivedCheckDefinition, readKeepalivedCheckDefinition } from "./definition.ts";
 import type { KeepalivedDirective } from "./entry.ts";
-import type { KeepalivedHost } from "./host.ts";
+import { findGlobalDef, type KeepalivedHost } from "./host.ts";
 import type { KeepalivedConversionReporter } from "./reporter.ts";
 import { type VrrpNodePreferences, vrrpPriorityToScore } from "./placement.ts";
 import {
@@ -119,6 +119,12 @@ export class KeepalivedCheckConverter {
     if (kind === "track_file" && weight.value !== 0) {
       params["weight"] = weight.isReversed ? -weight.value : weight.value;
     } else if (weight.isReversed) params["warn"] = "false";
+    const security = findGlobalDef(tracked.host, "enable_script_security");
+    if (kind === "track_script" && security !== undefined) {
+      this.reporter.cite([security]);
+      // keepalived stops tracking an insecure script, so the instance keeps running.
+      params["if_insecure"] = weight.isReversed ? "fail" : "pass";
+    }
     return { tracked, definition, weight, params };
   }
 

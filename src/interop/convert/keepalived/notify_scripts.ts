@@ -12,6 +12,7 @@ interface Script {
   readonly command: readonly string[];
   /** The user and group that run the script. Either may be missing. */
   readonly owner: readonly string[];
+  readonly security: KeepalivedDirective | undefined;
 }
 
 interface Target {
@@ -46,7 +47,8 @@ export function convertNotifyDirectives(
     );
     const identical = Map.groupBy(
       scripts,
-      ({ entry, command, owner }) => JSON.stringify([entry.keyword, command, owner]),
+      ({ entry, command, owner, security }) =>
+        JSON.stringify([entry.keyword, command, owner, !security]),
     );
     for (const same of identical.values()) {
       if (same[0] === undefined) continue;
@@ -69,6 +71,8 @@ export function convertNotifyDirectives(
       }
       if (user !== undefined) table.set("user", user, origin);
       if (group !== undefined) table.set("group", group, origin);
+      const security = same.flatMap((one) => one.security ?? []);
+      if (security.length > 0) table.set("if_insecure", "skip", reporter.cite(security));
       table.set("timeout", "60s", "keepalived has no limit; raise this for a slow script");
     }
   }
@@ -105,5 +109,6 @@ function readScript(
     isGroup,
     command: [...words, ...identity],
     owner: fallback?.args ?? owner,
+    security: findGlobalDef(source.host, "enable_script_security"),
   };
 }

@@ -68,9 +68,8 @@ export const GLOBAL_DEFS_OMISSION_REASONS = omissionReasonsByKeyword({
     VRRP_ONLY,
   "vrrp_garp_master_repeat vrrp_garp_master_refresh_repeat vrrp_garp_lower_prio_repeat vrrp_min_garp":
     GARP_COUNT,
-  "script_user vrrp_garp_master_refresh vrrp_garp_master_delay vrrp_down_timer_adverts":
+  "script_user enable_script_security vrrp_garp_master_refresh vrrp_garp_master_delay vrrp_down_timer_adverts":
     "nothing uses this default",
-  enable_script_security: "hb check warns if a non-root user can modify an agent or script",
   "default_interface": "each virtual IP specifies its own interface",
   "max_auto_priority min_auto_priority_delay vrrp_priority vrrp_no_swap vrrp_rt_priority vrrp_cpu_affinity vrrp_rlimit_rttime vrrp_rlimit_rtime checker_priority checker_no_swap checker_rt_priority checker_cpu_affinity checker_rlimit_rttime checker_rlimit_rtime bfd_priority bfd_no_swap bfd_rt_priority bfd_cpu_affinity bfd_rlimit_rttime bfd_rlimit_rtime":
     REALTIME,

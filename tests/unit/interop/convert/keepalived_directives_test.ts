@@ -63,9 +63,10 @@ const NO_EFFECT: readonly RegExp[] = [
   /^(authentication|native_ipv6|unicast_ttl|old_unicast_checksum|log_unknown_vrids)$/,
   // These keepalived options ask for behaviour that hb has by default.
   /garp_.*repeat$|^(vrrp_min_garp|accept|preempt|promote_secondaries|dynamic_interfaces|state)$/,
-  /^(enable_script_security|global_tracking)$/,
+  /^global_tracking$/,
   // These directives have no effect on their own. They only modify another directive, which the
   // converter either translates or reports.
+  /^enable_script_security$/,
   /email|^smtp_(server|helo_name|connect_timeout|alert_checker)$|_script_timeout$|^vmac_/,
   /^(nftables(_priority|_counters|_ifindex)?|vrrp_iptables|vrrp_ipsets|default_interface)$/,
   /^(snmp_socket|dbus_service_name|fifo_write_vrrp_states_on_reload|script_user|unicast_src_ip)$/,
@@ -253,4 +254,21 @@ Deno.test("hb convert accepts empty blocks and lvs_id, but not a missing block",
 Deno.test("hb convert keeps notify_master_rx_lower_pri", () => {
   const { notifyScripts } = complete({ vrrp_instance: "notify_master_rx_lower_pri /claim" });
   assertEquals(notifyScripts.map(({ on }) => on), [["MASTER_RX_LOWER_PRI"]]);
+});
+
+Deno.test("enable_script_security protects each script, and a skipped check moves nothing", () => {
+  const protections = (global_defs: string): readonly unknown[] => {
+    const { config } = converted({
+      global_defs,
+      top: "vrrp_script up {\n script /bin/up\n}\nvrrp_script down {\n script /bin/down\n}",
+      vrrp_instance: "notify /bin/tell",
+      vrrp_sync_group: "track_script {\n up\n down weight 0 reverse\n}",
+    });
+    return [
+      ...config!.resources.flatMap(({ params }) => params["if_insecure"] ?? []),
+      ...config!.notifyScripts.flatMap(({ ifInsecure }) => ifInsecure ?? []),
+    ];
+  };
+  assertEquals(protections("enable_script_security"), ["pass", "fail", "skip"]);
+  assertEquals(protections(""), []);
 });
