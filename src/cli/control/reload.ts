@@ -1,19 +1,23 @@
 /**
  * `hb reload`: makes a service reload its own configuration through its agent, without a restart.
  */
-import { isVirtualIp, type Millis } from "../../model/mod.ts";
+import { preflightShellCode } from "../../daemon/mod.ts";
+import { isSyntaxTest, isVirtualIp, type Millis, type ResourceConfig } from "../../model/mod.ts";
 import { joinWithAnd } from "../../views/status/mod.ts";
 import type { Command } from "../command.ts";
 import { fetchActiveConfig } from "../config_file.ts";
 import { CONTROL_SOCKET_OPTION, fetchDaemonStatus, printCommandFailure } from "../daemon_client.ts";
+import { hasRejectedFiles } from "../deploy/rejection.ts";
 import { watchCheck } from "../deploy/service.ts";
 import { ExitCode } from "../exit_code.ts";
 import { formatDurationAsMsOrSeconds } from "../format.ts";
+import type { UnescapedCliIo } from "../io.ts";
 import { nodesRunningResourceOperand, resolveResourceOperand } from "../target.ts";
 import { describeUnverified, reloadAndVerify } from "./verified_reload.ts";
 
 /** The old processes may still answer this long after a reload. */
 const SETTLE_TIME: Millis = 500;
+const TIMED_OUT = 124;
 
 export const reloadCommand: Command = {
   name: "reload",
@@ -72,6 +76,8 @@ export const reloadCommand: Command = {
           : `it runs on ${joinWithAnd(others)}; run hb reload there`,
       );
     }
+    const danger = await explainBadFiles(resource, io);
+    if (danger !== null) return cannot(danger);
     const start = io.now();
     const reload = await reloadAndVerify(resource, madeBy, io);
     if (reload.kind === "rejected" || reload.kind === "failed") return cannot(reload.why);
@@ -91,3 +97,17 @@ export const reloadCommand: Command = {
     return ExitCode.done;
   },
 };
+
+/** certbot's hook reloads after a failed deployment, which these files may have caused. */
+async function explainBadFiles(
+  { id, agent, preflight }: ResourceConfig,
+  io: UnescapedCliIo,
+): Promise<string | null> {
+  if (await hasRejectedFiles(id, io)) {
+    return `a deployment has rejected its files. Correct them, and run: hb deploy ${id}`;
+  }
+  // A known server tests its syntax during the reload.
+  if (preflight === undefined || isSyntaxTest(preflight)) return null;
+  const { status } = await io.runTool(["sh", "-c", preflightShellCode(agent, preflight, null)]);
+  return status === 0 || status === TIMED_OUT ? null : `its preflight fails with status ${status}`;
+}

@@ -11,6 +11,8 @@ export interface NodePlan {
   readonly changes: readonly Change[];
   /** The changes that are already on the node's disk, and that a rejection sets aside. */
   readonly edits: readonly Change[];
+  /** The deploying node's paths that may cause a rejection, and that a reload would load. */
+  readonly suspects: readonly string[];
   readonly kept: ReadonlyMap<string, Exception>;
   /** It replaces a version that no other node is known to have had, or that an undo removes. */
   readonly hasOnlyCopy: boolean;
@@ -23,6 +25,7 @@ const INTENDED: readonly (Exception | undefined)[] = ["local", "perHost", "issue
 export class Draft<Node extends NodeFiles = NodeFiles> {
   readonly changes = new Map<string, Change>();
   readonly edits: Change[] = [];
+  readonly suspects: string[] = [];
   readonly kept = new Map<string, Exception>();
   readonly versions: Record<string, Version>;
   readonly #hasLabels: boolean;
@@ -76,7 +79,7 @@ export function finish(
   const known = drafts.flatMap(({ node }) => node.record.revisions);
   const revisions = mergeRevisions([...known, ...added]);
   return drafts.map((draft) => {
-    const { node, edits, kept, versions } = draft;
+    const { node, edits, suspects, kept, versions } = draft;
     const changes = parentsFirst([...draft.changes.values()]);
     const received = mergeVectors(
       drafts.filter((other) => !draft.isBehind(other))
@@ -88,6 +91,6 @@ export function finish(
       !drafts.some((one) => one !== draft && isSame(baseOf(one.node, path)?.entry ?? null, old))
     );
     const record = { format: 1, received, versions, revisions } as const;
-    return { node, changes, edits, kept, hasOnlyCopy, record };
+    return { node, changes, edits, suspects, kept, hasOnlyCopy, record };
   });
 }

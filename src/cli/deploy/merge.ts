@@ -169,6 +169,8 @@ function send(
       draft.put(parent, entryOf(own.node, parent));
     }
   }
+  const isSent = entry?.type !== "d" && followers.some(({ changes }) => changes.has(path));
+  if (isSent && maySetAside(file, own.node, renewed)) own.suspects.push(path);
 }
 
 function maySetAside(file: File, source: Source, renewed: ReadonlySet<string>): boolean {

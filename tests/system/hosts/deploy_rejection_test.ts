@@ -72,6 +72,7 @@ bareHostScenario("a deployment is loaded on every node, and undoes only itself",
   await n2.shell(`mount --bind -o ro ${copies} ${copies}`);
   await expectExit(deployFrom(n2), 1, /kept its old workers/, /Cannot restore the old files on n2/);
   assertEquals(await n2.shell(`umount ${copies}; cat ${SITE}`), siteOf("occupied", SSH_PORT));
+  await expectExit(n2.hb("reload", "nginx"), 1, /a deployment has rejected its files/);
 
   console.log("a master that needs longer than a rejection is awaited");
   await n2.write(SITE, siteOf("slow"));

@@ -1,7 +1,7 @@
 /** Runs the scripts of `hb deploy` in a real shell. Each node's files are in its own directory. */
 import { assert, assertEquals, assertMatch, assertNotMatch } from "@std/assert";
 import { rejects } from "node:assert/strict";
-import { ok, refuse } from "../../../src/base/mod.ts";
+import { ok, refuse, shellCommand } from "../../../src/base/mod.ts";
 import { isProtected } from "../../../src/cli/deploy/contents.ts";
 import { readEntries, withParents } from "../../../src/cli/deploy/file_tree.ts";
 import { main } from "../../../src/cli/mod.ts";
@@ -18,7 +18,7 @@ const NODES = [views.n1, views.n2, views.n3];
 
 /** A node's reload and preflight log their calls, and fail if conf/ contains a marked word. */
 const logged = (what: string): string => `echo "${what} $(basename "$HOME")" >>"$HOME/../log"
-  [ ! -e "$HOME/${what}" ] || ! grep -rh "$(cat "$HOME/${what}")" "$HOME/conf"`;
+  [ ! -e "$HOME/${what}" ] || ! grep -rh "$(cat "$HOME/${what}")" "$HOME/conf" $(ls -d "$HOME/letsencrypt" 2>/dev/null)`;
 
 async function shell(home: string, script: string, input = ""): Promise<ShellScriptResult> {
   const child = new Deno.Command("sh", {
@@ -70,10 +70,14 @@ class Cluster {
   }
 
   /** Deploys from the node `from`. n1 is the active node. `calls` lists preflights and reloads. */
-  async deploy(...args: readonly string[]) {
+  deploy(...args: readonly string[]): ReturnType<Cluster["hb"]> {
+    return this.hb("deploy", ...args);
+  }
+
+  async hb(...args: readonly string[]): Promise<{ code: number; calls: string; output: string }> {
     const io = this.#ioOf(this.from);
     await Deno.writeTextFile(`${this.root}/log`, "");
-    const code = await main(["deploy", ...args], io);
+    const code = await main(args, io);
     const calls = (await Deno.readTextFile(`${this.root}/log`)).trim().replaceAll("\n", ", ");
     const output = [...io.printed, ...io.complaints].join("\n").replaceAll(
       `${this.root}/node/`,
@@ -143,6 +147,10 @@ compare_exclude = ${JSON.stringify(["*.local", `${own}/conf/own`, ...this.exclud
           if (self === this.killed) throw new Error("killed");
           const script = `cp conf/main loaded; ${logged("reload")}`;
           return exitedOutcome((await shell(home, script)).status);
+        },
+        runTool: async (argv) => {
+          const { status, stdout } = await this.#run(self, shellCommand(argv), "");
+          return { status, output: stdout.trim() };
         },
         openRootShell: (node) =>
           Promise.resolve(
@@ -584,6 +592,35 @@ const renew = (
 
 const certificatesOn = async (c: Cluster, node: string): Promise<string> =>
   (await c.on(node, `cd ${ARCHIVE}; echo $(ls -v cert*) $(cat ../../live/www/cert.pem)`)).trim();
+
+test("leaves no rejected edit for certbot's hook to reload", async (c) => {
+  const reload = async (): Promise<string> => {
+    const { code, calls } = await c.hb("reload", "nginx");
+    return `${code} ${calls.includes("reload")}`;
+  };
+  c.third = { witness: true };
+  await c.deploy("nginx", "--yes");
+  await c.on("n2", "echo new >reload");
+  for (const end of ["a correction", "a deployment"]) {
+    await c.on("n1", `echo new >conf/main; echo 1 >conf/harmless; ${renew(1)}`);
+    assertMatch((await c.deploy("nginx", "--yes")).output, /n1: rejected files/);
+    assertEquals(await reload(), "1 false");
+    if (end === "a correction") await c.on("n1", "echo corrected >conf/main");
+    else await c.on("n2", "rm reload").then(() => c.deploy("nginx", "--yes"));
+    assertEquals(await reload(), "0 true", end);
+  }
+  await c.on("n1", "echo new >preflight");
+  assertEquals([(await c.deploy("nginx", "--yes")).code, await reload()], [1, "1 false"]);
+});
+
+test("lets certbot's hook load a renewal that a broken standby has rejected", async (c) => {
+  c.third = { witness: true };
+  await c.deploy("nginx", "--yes");
+  await c.on("n1", renew(1));
+  await c.on("n2", "echo cert 1 >reload");
+  assertMatch((await c.deploy("nginx", "--yes")).output, /n1: rejected files/);
+  assertEquals((await c.hb("reload", "nginx")).code, 0);
+});
 
 test("copies certbot's old versions, but records only those that an undo needs", async (c) => {
   c.third = { witness: true };
