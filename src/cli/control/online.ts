@@ -41,6 +41,7 @@ export const onlineCommand: Command = {
       asked: `end of standby requested for ${node}`,
       affects,
       hasSequel: true,
+      returns: node,
       judge: async (document) => {
         const progress = judgeOnline(node, isAdministrator(io), before, document);
         if (progress.kind !== "done" || progress.unconfirmed !== undefined || !hasSites) {

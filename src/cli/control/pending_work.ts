@@ -2,9 +2,17 @@
  * Finds the cluster's running and planned work, so that a waiting command can give up once the
  * cluster is idle.
  */
-import { type ClusterState, isPgsql, type Millis, stripInstanceSuffix } from "../../model/mod.ts";
+import {
+  type ClusterState,
+  isPgsql,
+  type Millis,
+  type NodeName,
+  stripInstanceSuffix,
+} from "../../model/mod.ts";
 import {
   computePlan,
+  failbackGroupsOf,
+  failbacksOf,
   initialScheduleInput,
   resourcesLinkedByConstraints,
 } from "../../engine/scheduler/mod.ts";
@@ -151,4 +159,12 @@ export function findPendingStop(state: ClusterState, ids: ReadonlySet<string>): 
     (one.kind === "stop" || one.kind === "demote") && ids.has(one.resource)
   );
   return stop && `${stop.resource} has yet to ${stop.kind} on ${stop.node}`;
+}
+
+/** Describes a comparison of files that a failback to the node awaits. */
+export function findPendingComparison(state: ClusterState, node: NodeName): string | undefined {
+  const { awaited } = [...new Set(failbackGroupsOf(state.config).values())]
+    .flatMap((group) => failbacksOf(group, state))
+    .find(({ to, awaited }) => to === node && awaited?.state === "unknown") ?? {};
+  return awaited && `the files of ${awaited.resource} have not been compared`;
 }

@@ -1,5 +1,5 @@
 /** Carries out an order under the verdict (`verdict.ts`), and undoes it if a service is lost. */
-import type { Millis } from "../../model/mod.ts";
+import type { Millis, NodeName } from "../../model/mod.ts";
 import { firstActiveNodeOf, type StatusDocument } from "../../views/status/mod.ts";
 import type { ParsedArgs } from "../command.ts";
 import { fetchPlannerClusterState, printCommandFailure } from "../daemon_client.ts";
@@ -32,6 +32,8 @@ export interface ProtectedOrder extends ControlRequestToAwait {
   };
   /** The order can cause a failback or restart that its own judge does not await. */
   readonly hasSequel?: boolean;
+  /** The node that the order makes available for a failback. */
+  readonly returns?: NodeName;
 }
 
 /** How long an address may fail its check, unless `--timeout` says otherwise. */
@@ -62,7 +64,7 @@ class Verdict {
   }
 
   async #judge(
-    { undo, hasSequel }: ProtectedOrder,
+    { undo, hasSequel, returns }: ProtectedOrder,
     progress: ControlRequestProgress,
     document: StatusDocument,
   ): Promise<ControlRequestProgress> {
@@ -88,15 +90,16 @@ class Verdict {
         : { kind: "failed", text: loss.text, mayRecover: loss.state !== "down" };
     }
     const isLast = hasSequel && progress.unconfirmed === undefined;
-    return isLast ? { ...progress, unconfirmed: await this.#findSequel() } : progress;
+    return isLast ? { ...progress, unconfirmed: await this.#findSequel(returns) } : progress;
   }
 
   /** A stop that is planned now is a loss in the next status, which may be older than the plan. */
-  async #findSequel(): Promise<string | undefined> {
+  async #findSequel(returns: NodeName | undefined): Promise<string | undefined> {
     const state = await fetchPlannerClusterState(this.given, this.io);
     if (!state.ok || state.value === null) return undefined;
-    const { findPendingStop } = await import("./pending_work.ts");
-    const stop = findPendingStop(state.value, new Set(this.working.map(({ id }) => id)));
+    const { findPendingComparison, findPendingStop } = await import("./pending_work.ts");
+    const stop = findPendingStop(state.value, new Set(this.working.map(({ id }) => id))) ??
+      (returns && findPendingComparison(state.value, returns));
     const wasSettled = this.#isSettled;
     this.#isSettled = stop === undefined;
     return stop ?? (wasSettled ? undefined : "the plan has not settled");

@@ -357,11 +357,11 @@ export class Node {
   }
 
   #observe(now: Instant): void {
-    const { change, guard, observations, readiness } = this.#parts;
+    const { change, guard, observations, readiness, runtimeSettings } = this.#parts;
     const excluded = () => this.#excludedHere(now);
     const context = { config: this.#activeConfig.config, key: change.keys[0], excluded };
     const found = guard.run("the comparison of the nodes", () => {
-      this.#out.push(...observations.noteJoins(context.config));
+      this.#out.push(...observations.noteJoins(context.config, runtimeSettings.settings));
       observations.noteServers(context.config, now);
       const occupied = observations.settle(context, now);
       this.#out.push(...observations.watchSites());

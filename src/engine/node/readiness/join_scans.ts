@@ -1,10 +1,11 @@
 /**
- * Requests a file scan whenever a peer joins. The periodic scan can be minutes old, so a failback
- * that trusted it would lose an edit that was made during the peer's absence.
+ * Requests a file scan whenever a peer joins, which includes the end of its standby. The periodic
+ * scan can be minutes old, so a failback that trusted it would lose an edit that was made during the
+ * peer's absence.
  */
 import type { NodeName, Observations } from "../../../model/mod.ts";
 
-/** The generation of each online node. */
+/** The generation of each node. */
 export type Generations = ReadonlyMap<NodeName, number>;
 
 export class JoinScans {

@@ -21,12 +21,14 @@ import {
   type NodeReport,
   type Observations,
   type ResourceId,
+  type RuntimeSettingsByKey,
   type ServicePort,
   truncateWithEllipsis,
 } from "../../../model/mod.ts";
 import type { PeerReportStore } from "../../coordinator/mod.ts";
 import type { Executor } from "../../executor/mod.ts";
 import type { Membership } from "../../membership/mod.ts";
+import { isNodeInStandby } from "../../settings/mod.ts";
 import type { Effect } from "../effect.ts";
 import { absentPathsAmong, describeObsolete, findObsoletePaths } from "./absent_paths.ts";
 import { flawsAmong, unequalFilesOf } from "./differences.ts";
@@ -181,11 +183,12 @@ export class ObservationTracker {
     this.#hasNews = true;
   }
 
-  /** Requests a file scan if a peer has joined. It must precede `settle`. */
-  noteJoins(config: ClusterConfig): readonly Effect[] {
+  /** Requests a file scan if a peer has joined or ended its standby. It must precede `settle`. */
+  noteJoins(config: ClusterConfig, settings: RuntimeSettingsByKey): readonly Effect[] {
     const last = this.#joinScans.request;
-    const peers = failbackComparesFiles(config) ? this.#onlinePeers() : new Map();
-    if (this.#joinScans.update(peers)) this.#hasNews = true;
+    const peers = (failbackComparesFiles(config) ? [...this.#onlinePeers()] : [])
+      .filter(([node]) => !isNodeInStandby(settings, node));
+    if (this.#joinScans.update(new Map(peers))) this.#hasNews = true;
     const { request } = this.#joinScans;
     return request === last ? [] : [{ kind: "scanFiles", request }];
   }

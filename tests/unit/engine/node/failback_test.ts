@@ -87,6 +87,10 @@ class Site extends ServiceRig {
     return this.wait();
   }
 
+  isInStandby(node: NodeName): boolean {
+    return this.status(n2).snapshot.nodes.some(({ name, standby }) => name === node && standby);
+  }
+
   get holder(): string {
     return this.nodesRunning("vip").join();
   }
@@ -111,6 +115,26 @@ Deno.test("a failback does not trust the active node's hashes from before the re
   assertMatch(site.notices, /^Failback waiting: .* not compared/);
   assertEquals(site.store(n2, "b").holder, n2);
   assertEquals(site.store(n1, "b").holder, n1);
+});
+
+Deno.test("a failback does not trust the active node's hashes from before hb online", async () => {
+  for (const [edit, holder] of [["b", n2], ["a", n1]] as const) {
+    const site = new Site(COMPARE).store(n1, "a").store(n2, "a");
+    await hb(site, n1, "standby n1");
+    site.wait().store(n2, "a");
+    let pauses = 0;
+    const pause = (length: number): Promise<void> => {
+      site.run(length);
+      if (site.isInStandby(n1) || ++pauses !== 10) return Promise.resolve();
+      assertEquals(site.holder, n2);
+      site.store(n2, edit);
+      return Promise.resolve();
+    };
+    const output = await hb(site, n1, "online n1", { pause });
+    assert(pauses >= 10, "the command awaits the comparison");
+    assertMatch(output, /^\[0\](?!.*Warning)/s);
+    assertEquals(site.holder, holder);
+  }
 });
 
 Deno.test("a failover and a move use a node with different files", async () => {
