@@ -44,3 +44,21 @@ export function awaitsInput(pid: number): boolean {
     return false;
   }
 }
+
+const DESCRIPTOR_SAMPLE = 16;
+
+/** Returns the process's limit on file descriptors if it has reached that, and otherwise null. */
+export function exhaustedLimitOf(pid: number): number | null {
+  const limits = readTextSync(`/proc/${pid}/limits`);
+  const limit = Number(limits.ok ? /^Max open files +(\d+)/m.exec(limits.value)?.[1] : NaN);
+  if (!(limit > 0)) return null;
+  try {
+    // Listing a million descriptors would stall the daemon. The kernel assigns the highest last.
+    for (let step = 1; step <= DESCRIPTOR_SAMPLE; step++) {
+      Deno.lstatSync(`/proc/${pid}/fd/${Math.ceil(limit * step / DESCRIPTOR_SAMPLE) - 1}`);
+    }
+    return limit;
+  } catch {
+    return null;
+  }
+}

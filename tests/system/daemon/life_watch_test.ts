@@ -5,13 +5,23 @@ import { asResourceId, type SignOfLife } from "../../../src/model/mod.ts";
 import { eventually } from "../../support/eventually.ts";
 
 /** Prints two ports, greets one client on the second, and then runs the behavior. */
-const server = (behavior: string): string => `import os, select, signal, socket, threading, time
+const server = (
+  behavior: string,
+): string => `import os, resource, select, signal, socket, threading, time
 checked, other = [socket.create_server(("127.0.0.1", 0), backlog=999) for _ in "12"]
 os.write(1, b"%d %d" % (checked.getsockname()[1], other.getsockname()[1]))
 client, held = other.accept()[0], []
 client.send(b"hello")
 def take(): held.append(checked.accept()[0]); held[-1].recv(999); return held[-1]
 def answer(one): time.sleep(0.3); one.send(b"HTTP/1.1 200 OK\\r\\n\\r\\n"); one.close()
+def exhaust(open_one):
+    resource.setrlimit(resource.RLIMIT_NOFILE, (64, 64))
+    try:
+        while True: held.append(open_one())
+    except OSError: pass
+def admit():
+    address = other.getsockname()
+    held.append(socket.create_connection(address)); return other.accept()[0]
 ${behavior}`;
 
 const CASES: readonly (readonly [string, string, SignOfLife | "waiting" | undefined])[] = [
@@ -34,6 +44,21 @@ const CASES: readonly (readonly [string, string, SignOfLife | "waiting" | undefi
     "slow",
   ],
   ["only reads requests", "client.close()\nwhile True: take()", "slow"],
+  [
+    "has leaked all its descriptors",
+    "exhaust(lambda: os.dup(1)); select.select([client], [], [])",
+    "slow",
+  ],
+  [
+    "has leaked all its descriptors, and sends",
+    'exhaust(lambda: os.dup(1))\nwhile True: client.send(b"x"); time.sleep(0.05)',
+    "slow",
+  ],
+  [
+    "has given all its descriptors to clients",
+    "exhaust(admit); select.select([client], [], [])",
+    "busy",
+  ],
   ["is deadlocked", "threading.Event().wait()", undefined],
   ["spins", "while True: pass", undefined],
   ["is stopped", "os.kill(os.getpid(), signal.SIGSTOP)", undefined],

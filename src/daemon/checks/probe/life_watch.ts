@@ -7,7 +7,8 @@
  * for their input, which a deadlocked, spinning or stopped process is not.
  *
  * A full server and one with a deadlocked pool can both serve their old connections. But the full
- * one does not take the check's connection, and has answered most of those that fill it.
+ * one does not take the check's connection, and has answered most of those that fill it. A server
+ * that has leaked its file descriptors takes no connection either, but has too few to be full.
  *
  * Nothing here runs while the check passes.
  */
@@ -23,7 +24,12 @@ import {
 } from "../../../model/mod.ts";
 import { listTcpSockets, SOCKET_SAMPLE } from "../../../host/net/connections.ts";
 import { countTranslatedConnections } from "../../../host/net/conntrack.ts";
-import { awaitsInput, findServer, type Server } from "../../../host/process/server.ts";
+import {
+  awaitsInput,
+  exhaustedLimitOf,
+  findServer,
+  type Server,
+} from "../../../host/process/server.ts";
 import { bootNow } from "../../../host/system/clock.ts";
 import { guard } from "../../../host/system/guard.ts";
 import { awaitWithTimeout } from "../../../host/system/time_limit.ts";
@@ -33,12 +39,16 @@ import { type Progress, progressOf, type Reading } from "./progress.ts";
 const LATE_ANSWER: Millis = 30_000;
 /** How long the server's process and ports count as known. A reload replaces the process. */
 const SERVER_LIFETIME: Millis = 5000;
+/** A proxy needs two descriptors for a client, and a web server also opens files. */
+const DESCRIPTORS_PER_CLIENT = 8;
 
 const UNPROVEN: Life = { sign: "slow", mayRespond: true };
 const WAITING: Life = { ...UNPROVEN, isWaiting: true };
 
 export class LifeWatch {
   #reading: Reading | null = null;
+  /** The accepted connections of the last reading that are still open, on all the server's ports. */
+  #connections = 0;
   #failingSince: Instant | null = null;
   #server: Server | null = null;
   #searchedAt = -Infinity as Instant;
@@ -122,9 +132,15 @@ export class LifeWatch {
     if (!(serves || reads || accepts || isIdle)) return {};
     const isQueueMoving = accepts && this.#open !== null;
     const isFull = isQueueStalled || ((isQueueMoving || !isAwaited) && !this.#hasAcceptedCheck());
-    if (isFull) return { sign: "busy" };
+    if (isFull && !this.#hasLeaked()) return { sign: "busy" };
     if (serves) return { sign: "slow", servesClients: true };
     return { sign: "slow", ...isIdle && hasClients && { isWaiting: true } };
+  }
+
+  #hasLeaked(): boolean {
+    const limit = this.#server && exhaustedLimitOf(this.#server.pid);
+    return limit !== null &&
+      this.#connections * DESCRIPTORS_PER_CLIENT < Math.min(limit, SOCKET_SAMPLE);
   }
 
   /** A sample may lack the open attempt, so this queries it by its own port. */
@@ -149,6 +165,7 @@ export class LifeWatch {
   #read(): Progress | string {
     const found = listTcpSockets(this.#server?.ports ?? [this.port], SOCKET_SAMPLE);
     if (!found.ok) return found.problem;
+    this.#connections = found.value.filter((one) => one.isAccepted && !one.isHalfClosed).length;
     // On its other ports, a deadlocked server may still serve the host's monitoring.
     const clients = found.value.filter(({ port, address }) =>
       port === this.port || this.virtualIps.has(address())
