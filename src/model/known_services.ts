@@ -65,7 +65,10 @@ export interface KnownService {
   readonly blocksSilentClients?: true;
   /** It waits for its clients even after SIGTERM. */
   readonly alwaysStopsGracefully?: true;
-  /** A script that prints the directories of its data. */
+  /**
+   * A script that prints the directories of its data. A server that can run without any adds the
+   * line `complete`, unless a part of its configuration may be on a disk that is not mounted.
+   */
   readonly directories?: string;
   /** It opens a socket for each address of the host, also for one that appears later. */
   readonly bindsEachAddress?: true;
@@ -316,14 +319,17 @@ END { if (!cache || logs) print dir }'`,
 smbclient -N -L "//$host" -p "$port" 2>&1 | grep -E 'Sharename|ACCESS_DENIED|LOGON_FAILURE'`,
     },
     directories: `testparm -s | awk '/^\\[/ { prints = /^\\[print(ers|\\$)\\]/ }
-!prints && sub(/^[ \\t]*path = /, "") { sub(/%.*/, ""); print }'`,
+!prints && sub(/^[ \\t]*path = /, "") { sub(/%.*/, ""); print }
+/^\\[global\\]/ { loaded = 1 } /^[ \\t]*(include|config backend|registry shares) = / { partial = 1 }
+END { if (loaded && !partial) print "complete" }'`,
     bindsEachAddress: true,
   },
   {
     units: ["nfs", "nfs-server", "nfs-kernel-server"],
     aliases: ["nfsserver"],
     kind: "data",
-    directories: `cat /etc/exports /etc/exports.d/*.exports | awk '{ print $1 }'`,
+    directories: `cat /etc/exports /etc/exports.d/*.exports | awk '{ print $1 }'
+[ -n "$(find -L /etc/exports /etc/exports.d -type l)" ] || echo complete`,
   },
   {
     units: ["nfs-ganesha", "mongod", "mssql-server", "rabbitmq-server"],

@@ -166,8 +166,8 @@ found=$(
   for member in "$unit" $(get ConsistsOf "$own"); do visit "$member"; done
   # A standby would see only the defaults if the configuration is on shared storage too.
   case $stops in *"$newline/etc/"*) directories() { :; } ;; esac
-  (set +f && directories) | grep '^/' | head -n 256 | while read -r path; do
-    print_path data "$path" 0
+  (set +f && directories) | grep -E '^(/|complete$)' | head -n 256 | while read -r path; do
+    case $path in /*) print_path data "$path" 0 ;; *) echo complete ;; esac
   done
   settings | paths_in_settings | while read -r name changed path; do
     print_path "setting $name" "$path" "$changed"

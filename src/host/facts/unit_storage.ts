@@ -126,6 +126,7 @@ ${shellProgram(SURVEY)}`;
     survey: {
       paths,
       ...words.length > 0 && { words },
+      ...lines.includes("complete") && { isComplete: true },
       ...usesDisk && name !== undefined && { user: { name, uid: Number(uid) } },
       ...tagged("run")[0] && { run: tagged("run")[0] },
     },

@@ -48,6 +48,8 @@ export interface DataSurvey extends Infer<typeof DATA_SURVEY> {
    * It may be a password, or the path of a mount that the node lacks. No record stores it.
    */
   readonly words?: readonly number[];
+  /** The service has no data directory besides those in `paths`. No record stores it. */
+  readonly isComplete?: boolean;
 }
 
 export const hashOfWord = (setting: string, word: string): number =>
@@ -118,7 +120,7 @@ function comparePaths(name: string, active: Side, standby: Side): DataMismatch |
     if (other === undefined && theirs.some((it) => reaches(it, one))) return [];
     const substitute = other ?? substitutes[0];
     if (substitute === undefined && one.setting !== REQUIRED_MOUNT) {
-      if (isDirectory(one) || reached.length > 0) return [];
+      if (isDirectory(one) ? !standby.isComplete : reached.length > 0) return [];
     }
     const isOther = other !== undefined && reached.every((it) => weightOf(it) < weightOf(one));
     const text = describePaths(name, [active.node, one], [standby.node, substitute]);
@@ -184,6 +186,9 @@ function describePaths(
     ? `Copy the service's configuration from ${active}`
     : `Copy the unit, its drop-ins and its environment files from ${active}, and run: systemctl ` +
       "daemon-reload";
+  if (setting === DATA_DIRECTORY && substitute === undefined) {
+    return `${name} uses ${path} on ${active}, but not on ${standby}. ${remedy}`;
+  }
   const what = setting === DATA_DIRECTORY ? setting : `setting ${setting}`;
   return `the ${what} of ${name} ${substitute ? "is" : "names"} ${path} on ${active}, but on ` +
     `${standby} it ${theirs}. ${remedy}`;

@@ -1,5 +1,6 @@
 /** One Samba instance, whose share both nodes mount from a third host with sshfs. */
 import { SERVICE_ADDRESS } from "../e2e/scenario.ts";
+import { expectExit } from "../hosts/expect_exit.ts";
 import type { Service } from "./service.ts";
 
 const SMB_CONF = `[global]
@@ -68,5 +69,17 @@ export const SAMBA: Service = {
       printf '[Unit]\\nRequiresMountsFor=/srv/files\\n' >/etc/systemd/system/smbd.service.d/files.conf
       systemctl daemon-reload
       systemctl restart smbd`);
+  },
+  async afterSetup(pair) {
+    const { standby } = pair;
+    await standby.write("/etc/samba/smb.conf", SMB_CONF.split("[files]")[0]!);
+    await expectExit(
+      standby.hb("move", pair.group, standby.name),
+      1,
+      /uses \/srv\/files on n1, but not on n2/,
+    );
+    await standby.write("/etc/samba/smb.conf", SMB_CONF);
+    await standby.hb("cleanup");
+    await pair.awaitHealthy();
   },
 };

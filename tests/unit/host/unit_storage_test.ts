@@ -9,6 +9,7 @@ interface Host {
   readonly unit?: readonly string[];
   readonly mounted?: string;
   readonly fstab?: string;
+  /** The output of the service's own tool. */
   readonly clusters?: string;
   /** When systemd mounted /srv/nfs. */
   readonly mountedAt?: string;
@@ -24,6 +25,7 @@ async function survey(name: string, host: Host): Promise<DataSurvey> {
 }
 findmnt() { if [ "$1" = --fstab ]; then echo "$FSTAB"; else printf '/ xfs\\n%s\\n' "$MOUNTED"; fi; }
 pg_lsclusters() { echo "$CLUSTERS"; }
+testparm() { echo "$CLUSTERS"; }
 `;
   const { unit = [], mounted = "", fstab = "", clusters = "" } = host;
   const values = { SHOWN: unit.join("\n"), MOUNTED: mounted, FSTAB: fstab, CLUSTERS: clusters };
@@ -91,6 +93,21 @@ Deno.test("a known service is compared by the data directory of its own instance
   ] as const;
   for (const [clusters, expected] of cases) {
     assertEquals(await compare(active, { clusters }, "postgresql@15-main"), expected, clusters);
+  }
+});
+
+Deno.test("a file server lacks a share only if its whole configuration was read", async () => {
+  const share = (name: string): string => `[${name}]\n\tpath = /srv/data/${name}\n`;
+  const active = { clusters: `[global]\n${share("a")}${share("b")}` };
+  const cases = [
+    [`${active.clusters}${share("c")}`, undefined],
+    [`[global]\n${share("a")}`, "doubt"],
+    ["[global]", "doubt"],
+    ["[global]\n\tinclude = /srv/data/shares.conf", undefined],
+    ["", undefined],
+  ] as const;
+  for (const [clusters, expected] of cases) {
+    assertEquals(await compare(active, { clusters }, "smbd"), expected, clusters);
   }
 });
 
