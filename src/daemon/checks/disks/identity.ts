@@ -11,8 +11,8 @@ export interface Identity {
   readonly isOnSan: boolean;
   /**
    * True if the disk records another mount than this kernel's cache does. Of two nodes that have
-   * mounted one disk, that holds for the one that did not write its superblock last. Null if the
-   * file system records no mounts, as with XFS.
+   * mounted one disk, that holds for the one that did not write its superblock last. XFS records no
+   * mounts, but shows a node that is ahead in its log. Null if the disk proves neither.
    */
   readonly hasForeignMount: boolean | null;
 }
@@ -40,6 +40,7 @@ export async function readIdentity(device: Device, run: RunUtility): Promise<Ide
     type: valueOf("TYPE"),
     wwn: [...wwns].sort().join().slice(0, MAX_WWN_LENGTH) || null,
     isOnSan: / TRAN="(iscsi|fc|fcoe)"/.test(output),
-    hasForeignMount: cached === null || stored === null ? null : cached !== stored,
+    hasForeignMount: valueOf("FOREIGN_LOG") !== null ||
+      (cached === null || stored === null ? null : cached !== stored),
   };
 }
