@@ -17,10 +17,15 @@ export function formatDurationAsMsOrSeconds(length: Millis): string {
  * Describes the new location of a resource, group or clone. Examples: `web now runs on n2 (vip,
  * nginx)` and `dbs is now promoted on n2`.
  */
-export const describeNewResourceLocation = (unit: UnitView, activeNode: NodeName): string =>
-  unit.clone?.promotable
-    ? `${unit.name} is now promoted on ${activeNode}`
-    : `${unit.name} now runs on ${activeNode}${formatGroupMembersInParentheses(unit)}`;
+export function describeNewResourceLocation(unit: UnitView, activeNode: NodeName): string {
+  if (unit.clone?.promotable) return `${unit.name} is now promoted on ${activeNode}`;
+  // A group runs without a timer that cannot start.
+  const resources = unit.resources.filter(({ on }) =>
+    !on.some((one) => one.node === activeNode && one.state !== "started" && one.lastFailure)
+  );
+  const members = formatGroupMembersInParentheses({ ...unit, resources });
+  return `${unit.name} now runs on ${activeNode}${members}`;
+}
 
 /**
  * Formats a group's members as a suffix, such as ` (vip, nginx)`. Returns an empty string for a

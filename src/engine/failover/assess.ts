@@ -26,6 +26,7 @@ import {
   type UnitName,
 } from "../../model/mod.ts";
 import {
+  isDispensable,
   type PlacementDecision,
   type PredictedPlanAndOutcome,
   projectInStages,
@@ -95,7 +96,10 @@ function* assessLoss(
   const affected = services.filter((one) =>
     missing.has(one) || providersOf(one, hypothetical).length === 0
   );
-  const stranded = loss.explain(new Set([...missing.difference(pinned)].map(({ unit }) => unit)));
+  const failing = [...missing.difference(pinned)];
+  const stranded = loss.explain(
+    new Set(failing.filter((one) => !isDispensable(one)).map(({ unit }) => unit)),
+  );
   return [...Map.groupBy(affected, ({ unit }) => unit)].map(
     ([unit, own]): UnitFailoverPrediction => {
       const entry = { unit: unit.name, from: lost };
@@ -107,7 +111,8 @@ function* assessLoss(
       return to === undefined ? { ...entry, to: null, state: "pinned", obstacles: [] } : {
         ...entry,
         to: to.name,
-        state: explainFlaw(unit, to, input.cluster, actual.outcome) !== null
+        state: failing.some((one) => one.unit === unit) ||
+            explainFlaw(unit, to, input.cluster, actual.outcome) !== null
           ? "unready"
           : stateOf(unit, to, input.cluster, handedOver !== null && waiting.has(unit)),
         obstacles: loss.nodeObstacles(unit),

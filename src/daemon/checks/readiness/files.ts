@@ -15,7 +15,7 @@ import { findMissingSetting, UNIT_SETTINGS } from "./unit_settings.ts";
 type Host = Pick<HostFacts, "fileExists" | "commandPath">;
 
 const TIMEOUT: Millis = 10_000;
-const PROPERTIES = "--property=LoadState,RootDirectory,RootImage,ExecStartPre,ExecStart," +
+const PROPERTIES = "--property=LoadState,Unit,RootDirectory,RootImage,ExecStartPre,ExecStart," +
   UNIT_SETTINGS.join();
 const REQUIRED_PROGRAM = /^Exec\w+=\{ path=(?=.* ignore_errors=no )(.+?) ; /gm;
 
@@ -54,6 +54,15 @@ async function verifyUnit(
       ? `${unit} is not installed`
       : `${unit} cannot be loaded (${state})`;
     return await fileProblem(`/etc/systemd/system/${unit}`, reason);
+  }
+  // systemd refuses to start a timer without its job.
+  const job = unit.endsWith(".timer") ? /^Unit=(.+)$/m.exec(output)?.[1] : undefined;
+  if (job !== undefined) {
+    const shown = await runHostUtility([systemctl, "show", "-p", "LoadState", "--", job], TIMEOUT);
+    if (/^LoadState=(?!loaded$)/m.test(shown.output)) {
+      const reason = `${job}, which ${unit} starts, is missing or masked`;
+      return await fileProblem(`/etc/systemd/system/${job}`, reason);
+    }
   }
   // Skip a systemd unit that has its own root directory, because its programs are in another file
   // system tree.

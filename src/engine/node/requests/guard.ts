@@ -31,6 +31,7 @@ import {
 } from "../../../model/mod.ts";
 import type { ActiveConfigWithRuntimeState } from "../../reconfiguration/mod.ts";
 import {
+  isDispensable,
   providersOf,
   type RunningService,
   type Schedule,
@@ -120,7 +121,7 @@ export function* judge(
   const outcome = yield* outcomeOf(after);
   const successors = new Successors(view, after);
   const workers = (service: RunningService, state: ClusterState): readonly NodeName[] =>
-    providersOf(service, state).filter((node) => successors.canServe(service.unit, node));
+    providersOf(service, state).filter((node) => successors.canServe(service, node));
   const services = servicesIn(units, without).filter((one) => workers(one, without).length > 0);
   const lost = services.filter((one) => workers(one, outcome).length === 0);
 
@@ -182,7 +183,7 @@ export function* judge(
       ? "Run hb online for another node"
       : request.kind === "move" || service.promoted
       ? "Fix the cause"
-      : `Fix the cause, first run hb stop ${service.unit.name}`;
+      : `Fix the cause, first run hb stop ${nameOf(service, stranded)}`;
     if (reason !== null) return { problem: refusal(reason, stranded, remedy) };
   }
 
@@ -273,11 +274,17 @@ function judgeUsers(
 
 const MAX_NAMES = 5;
 
+/** The loss of a timer alone is not the loss of its group. */
+const nameOf = (service: RunningService, all: readonly RunningService[]): string =>
+  all.every((one) => one.unit !== service.unit || isDispensable(one))
+    ? service.id
+    : service.unit.name;
+
 function namesOf(services: readonly RunningService[]): string {
   const names = [
     ...new Set([
       ...services.flatMap(({ unit, promoted }) => promoted ? `the primary of ${unit.name}` : []),
-      ...services.flatMap(({ unit, promoted }) => promoted ? [] : unit.name),
+      ...services.flatMap((one) => one.promoted ? [] : nameOf(one, services)),
     ]),
   ];
   const more = names.length - MAX_NAMES;

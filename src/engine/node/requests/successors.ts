@@ -10,6 +10,7 @@ import {
   FLAWS,
   formatReasonClause,
   formatScore,
+  isTimer,
   isWitness,
   needsRepair,
   type NodeName,
@@ -23,6 +24,7 @@ import {
   diskConflictOf,
   disksOn,
   fatalFlawOf,
+  isDispensable,
   otherDataOf,
   promotionScoreOf,
   type Reason,
@@ -47,9 +49,12 @@ export class Successors {
     private readonly cluster: ClusterState,
   ) {}
 
-  /** False if the unit would not work on the node, although a plan may use it as a last resort. */
-  canServe(unit: Unit, name: NodeName): boolean {
-    return fatalFlawOf(unit, this.#node(name), this.cluster) === null;
+  /** False if the service would not work on the node, although a plan may use it as a last resort. */
+  canServe({ unit, id }: RunningService, name: NodeName): boolean {
+    const members = unit.members.filter((one) =>
+      one.id === id || !isTimer(one.agent) || !isDispensable({ unit, id: one.id })
+    );
+    return fatalFlawOf({ ...unit, members }, this.#node(name), this.cluster) === null;
   }
 
   /** The flaw with which the unit would serve worse on `to` than on `from`. */

@@ -31,6 +31,7 @@ export {
 } from "./input/next_input.ts";
 export type { PredictedPlanAndOutcome } from "./prediction/projection.ts";
 export {
+  isDispensable,
   projectInStages,
   providersOf,
   type RunningService,

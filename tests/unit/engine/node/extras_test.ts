@@ -45,3 +45,20 @@ Deno.test("a timer that cannot start moves nothing, and the status reports it", 
   assertEquals(["vip", "backup", "report"].map((id) => rig.nodesRunning(id)), [[n1], [], [n1]]);
   assertMatch(await hb(rig, n2, "status --nagios"), /^\[[12]\].*backup/);
 });
+
+Deno.test("if the standby lacks a timer, no message claims that its group would stop", async () => {
+  const rig = stack();
+  rig.agent = (node, { action, resource }) =>
+    node === n2 && resource.id === "backup" && action !== "stop"
+      ? exited(0, "LoadState=not-found\nActiveState=inactive")
+      : null;
+  await hb(rig, n1, "cleanup backup");
+  rig.run(1000);
+  assertMatch(rig.nagios(), /Failover at risk: web would move .* backup cannot run on n2/);
+  assertMatch(await hb(rig, n1, "standby n1"), /^\[1\].* backup would stop.* hb stop backup/);
+  assertMatch(
+    await hb(rig, n1, "standby n1 --force"),
+    /web now runs on n2 \(nginx, vip, blog, report\)\nWarning: backup will stop/,
+  );
+  assertMatch(rig.nagios(), /^CLUSTER CRIT: backup is not fully running/);
+});

@@ -60,7 +60,9 @@ export function blockedUnits(
       meta.managed !== false && !meta.maintenance && max > 0 &&
       !(roleOf && meta.targetRole === "unpromoted")
     );
-    const service = wanted.find(({ copies }) =>
+    // A group is not blocked by a timer among its extras.
+    const service = wanted.find(({ copies, member }) =>
+      member.restsOn === undefined &&
       !copies.some((copy) => chosen.has(copy) && (hasQuorum(problem) || !isLost(copy)))
     );
     if (service === undefined) return [];

@@ -9,6 +9,7 @@ import {
   isMember,
   type NodeName,
   type ResourceId,
+  servingMembers,
   type Unit,
 } from "../../../../model/mod.ts";
 import { resourceIdWithoutInstanceNumber } from "../../../executor/mod.ts";
@@ -44,6 +45,10 @@ export function servicesIn(units: readonly Unit[], state: ClusterState): readonl
     return primaries.length > 0 ? primaries : inRole(false);
   });
 }
+
+/** True for a timer without which its group still serves. */
+export const isDispensable = ({ unit, id }: Pick<RunningService, "unit" | "id">): boolean =>
+  unit.clone === null && !servingMembers(unit.members, () => false).some((one) => one.id === id);
 
 const isStarted = (node: ClusterNodeState | undefined, id: ResourceId): boolean =>
   node?.resources?.[id]?.state === "started";
