@@ -423,7 +423,7 @@ export const CONDITION_MESSAGES: Readonly<Record<ConditionCode, Explanation>> = 
   ],
   host_name_changed: [
     ["Host name changed"],
-    "[Restore the name](../start/rhel.md#host-names) before hb stops or the host reboots.",
+    "[Restore the name](../start/rhel.md#host-names).",
   ],
   state_not_saved: [
     ["Cannot save the state"],

@@ -3,8 +3,7 @@
  * name if it is not static. A daemon that restarts after a crash then needs the old name to find
  * its node in cluster.toml.
  *
- * The saved name does not survive a reboot. A renamed copy of the host therefore cannot join the
- * cluster as the original node.
+ * This name does not survive a reboot, so a copy of the host lacks it. `machine.ts` covers a boot.
  */
 import { hostname } from "../../host/facts/host.ts";
 import { readTextSync } from "../../host/file/text_file.ts";

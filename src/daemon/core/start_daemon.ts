@@ -18,6 +18,7 @@ import {
 import type { DaemonStateAfterEarlyHeartbeat } from "./early_heartbeat.ts";
 import { findFormerManager } from "./former_manager.ts";
 import { HangWatchdog } from "./hang_watchdog.ts";
+import { formerNodeOf, readHardware, saveMachine } from "./machine.ts";
 import { saveNodeName } from "./node_name.ts";
 import { reapInheritedChildren } from "../../host/process/child.ts";
 import { loadHeartbeat3Identity } from "../state/heartbeat_files.ts";
@@ -77,11 +78,12 @@ export async function delayStartAfterCrashes(
 }
 
 /** Runs the daemon. @returns its exit status. */
-export async function startDaemon(context: DaemonStartContext): Promise<number> {
-  const { options, paths, earlyHeartbeat } = context;
+export async function startDaemon(given: DaemonStartContext): Promise<number> {
+  const { paths, earlyHeartbeat } = given;
   reapInheritedChildren();
   const hangWatchdog = new HangWatchdog(paths.runtime);
-  const files = await readConfigAndKeysAtStartup(options);
+  const { options, files } = await readFilesAsNode(given.options, paths);
+  const context = { ...given, options };
   if (!files.ok) {
     earlyHeartbeat?.unlock();
     return await refuseStart({ problems: files.problem, status: BAD_CONFIGURATION }, context);
@@ -99,6 +101,20 @@ export async function startDaemon(context: DaemonStartContext): Promise<number> 
   if (daemon.ok) return await daemon.value.ended;
   state.value.store.abandon();
   return await refuseStart(daemon.problem, context);
+}
+
+/** If the host's name is no node of the file, this machine's former name may be one. */
+async function readFilesAsNode(options: DaemonOptions, { state }: DaemonPaths): Promise<{
+  readonly options: DaemonOptions;
+  readonly files: Result<LoadedConfigAndKeys, readonly string[]>;
+}> {
+  const files = await readConfigAndKeysAtStartup(options);
+  if (files.ok || !options.isNamedByHost) return { options, files };
+  const node = await formerNodeOf(state, await readHardware());
+  if (node === null || node === options.node) return { options, files };
+  const former = { ...options, node };
+  const retried = await readConfigAndKeysAtStartup(former);
+  return retried.ok ? { options: former, files: retried } : { options, files };
 }
 
 async function findManagerAtMigration(
@@ -154,7 +170,11 @@ async function launch(
     ...saveNodeName(options, paths),
   ];
   const problem = await daemon.start(warnings, standIn);
-  return problem === null ? ok(daemon) : fail(problem, START_FAILED);
+  if (problem !== null) return fail(problem, START_FAILED);
+  if (options.isNamedByHost) {
+    void readHardware().then((found) => saveMachine(paths.state, files.config, files.self, found));
+  }
+  return ok(daemon);
 }
 
 async function loadStandIn(

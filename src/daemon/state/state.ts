@@ -5,6 +5,7 @@
  *                                 later replaced by the number reserved for the next daemon
  *     /var/lib/hb/state.json      the engine's last saved state, replaced atomically
  *     /var/lib/hb/entries-valid   see `entries_marker.ts`
+ *     /var/lib/hb/machine         see `core/machine.ts`
  *     …/*.new                     space for the next write; see `host/file/reserved_file.ts`
  *     …/state.json.bad            a damaged state file
  *     …/state.json.format2        a newer hb's state file; see `saved_state.ts`

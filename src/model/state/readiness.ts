@@ -23,7 +23,7 @@ export const STANDBY_READINESS_REPORT_SCHEMA = v.object({
    * the first result, and `outdated` if the configuration has changed since the check.
    */
   state: v.picklist(["starting", "outdated", "current"]),
-  /** The host's new name, with which hb would not start there again. */
+  /** The host's new name, if it has changed. */
   renamedTo: v.optional(LENGTH_LIMITED_TEXT_SCHEMA),
   failed: REASONS,
   /**

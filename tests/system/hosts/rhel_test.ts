@@ -124,8 +124,11 @@ bareHostScenario("hb works with RHEL's file paths, systemd units and host names"
   assertMatch((await n1.hb("status", "--nagios")).output, warning);
   assertEquals(await n2.shell(`ip address show to ${SERVICE_ADDRESS}`), "");
 
-  console.log("it does not start again, because it could be a copy of the node");
-  await n1.shell("systemctl stop hb; rm -rf /run/hb");
+  console.log("it starts again as its node, but a copy with another MAC address does not");
+  await n1.shell("systemctl stop hb; rm -rf /run/hb; systemctl start hb");
+  await awaitBothReportActive({ n1, n2 }, "n2");
+  assertMatch((await n1.hb("status", "--nagios")).output, warning);
+  await n1.shell("systemctl stop hb; rm -rf /run/hb; ip link set eth0 address 02:00:00:00:00:99");
   await expectExit(n1.run("timeout", "30", "hb", "run"), 78, /n1\.example\.com/);
 
   console.log("haclient gets RHEL's group ID");

@@ -3,8 +3,8 @@ import { type Condition, conditionOf } from "../../../model/mod.ts";
 import type { StatusDocument } from "../document.ts";
 
 export const describeChangedHostName = (node: string, hostName: string): string =>
-  `Host name changed: ${node} is now called ${hostName}, so hb will not start there after a stop ` +
-  `or a reboot. Run on that host: hostnamectl set-hostname ${node}`;
+  `Host name changed: ${node} is now called ${hostName}, so agents and commands that use the ` +
+  `host name may fail. Run on that host: hostnamectl set-hostname ${node}`;
 
 /** A peer reports its name once a minute, and this node knows its own immediately. */
 export const warnOfChangedHostName = (
