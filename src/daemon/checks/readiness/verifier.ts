@@ -79,17 +79,23 @@ export class StartPrerequisiteVerifier {
 
   /** Always answers, because the engine starts no other verification until then. */
   async verify(resources: readonly ResourceConfig[], isRequested = false): Promise<void> {
+    const installed = new Set<string>();
     const findings = await guard.runAsync(
       READINESS_CHECK,
-      () => this.#findProblems(resources, isRequested),
+      () => this.#findProblems(resources, isRequested, (path) => installed.add(path)),
     );
     if (this.#closed.signal.aborted) return;
-    this.turn({ kind: "readinessVerified", findings: findings ?? unverifiedAfterBug(resources) });
+    this.turn({
+      kind: "readinessVerified",
+      findings: findings ?? unverifiedAfterBug(resources),
+      ...installed.size > 0 && { installed: [...installed] },
+    });
   }
 
   async #findProblems(
     resources: readonly ResourceConfig[],
     isRequested: boolean,
+    noteInstalled: (path: string) => void,
   ): Promise<readonly ResourceReadinessProblem[]> {
     const runPreflight: PreflightRunner = async (resource, key, test) => {
       // hb cannot know the inputs of another command, so that always runs.
@@ -100,7 +106,13 @@ export class StartPrerequisiteVerifier {
       return await schedule.run(isRequested, { test, scan, deployment });
     };
     const [programs, disks] = await Promise.all([
-      verifyAgentsAndRunPreflights(resources, this.host(), this.#closed.signal, runPreflight),
+      verifyAgentsAndRunPreflights(
+        resources,
+        this.host(),
+        this.#closed.signal,
+        runPreflight,
+        noteInstalled,
+      ),
       this.#verifyStorage(resources),
       this.#observer.refresh(resources, isRequested),
     ]);
