@@ -254,6 +254,7 @@ touch /run/last; ! touch /run/more`);
     await n1.shell("systemctl stop hb && chmod -x /usr/local/bin/hb && mv /etc/hb /etc/hb.away");
     await awaitRunning(n2, ALL);
     await assertGuarded(n1);
+    await n1.shell("echo '/mnt /media/new none bind 0 0' >>/etc/fstab");
     await n1.powerOff();
     await n1.powerOn();
     assertEquals(await running(n1), "");

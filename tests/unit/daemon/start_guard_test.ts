@@ -104,7 +104,8 @@ Deno.test("the mounts that fail with a refused mount are found through each othe
   const config = configOf(table("disk", "systemd:srv.mount"));
   const show = showOf({
     "srv.mount": { RequiredBy: "www.mount backup.service local-fs.target" },
-    "www.mount": { RequiredBy: "www-logs.mount" },
+    "www.mount": { RequiredBy: "unlock.service" },
+    "unlock.service": { RequiredBy: "www-logs.mount" },
   });
   const found = await findGuardedUnits(guarded(config), [], show);
   assert(found.ok);
@@ -152,6 +153,40 @@ Deno.test("the generator writes the guards only while its hb is enabled and is n
     assertEquals(await generate(), text);
     await Deno.writeTextFile(`${root}/hb-guard-a.service`, "# State directory: /var/lib/hb-a\n");
     assertEquals(await generate(), null);
+  } finally {
+    await Deno.remove(root, { recursive: true });
+  }
+});
+
+Deno.test("the generator masks the entries of fstab that need a guarded mount", async () => {
+  const root = await Deno.makeTempDir();
+  try {
+    await Deno.mkdir(`${root}/multi-user.target.wants`);
+    await Deno.symlink("/missing", `${root}/multi-user.target.wants/hb.service`);
+    await Deno.writeTextFile(
+      `${root}/fstab`,
+      `/var/www/logs /logs none bind
+/srv/my\\040data/www /var/www/ none bind,x-systemd.automount
+/dev/sdc /srv/my\\040data/wal xfs defaults
+/dev/sdd /byname xfs x-systemd.requires=srv-my\\x20data.mount
+/dev/sde /srv/my\\040data2 xfs defaults
+server:/srv/my\\040data /share nfs defaults
+#/var/www /old none bind
+/dev/sda / xfs defaults
+`,
+    );
+    const files = new Map([["srv-my\\x20data.mount.d/guard.conf", ""]]);
+    const script = generatorOf("hb.service", "/var/lib/hb", files, root, `${root}/fstab`);
+    const args = ["-c", script, "generator", "/nonexistent", root];
+    assert((await new Deno.Command("sh", { args }).output()).success);
+    const masks = [...Deno.readDirSync(`${root}/local-fs.target.requires`)].map(({ name }) => name);
+    assertEquals(masks.toSorted(), [
+      "byname.mount",
+      "logs.mount",
+      "srv-my\\x20data-wal.automount",
+      "srv-my\\x20data-wal.mount",
+      "var-www.mount",
+    ]);
   } finally {
     await Deno.remove(root, { recursive: true });
   }

@@ -5,7 +5,8 @@
  * before it starts any unit, and again at `systemctl enable` and `disable`. The script contains the
  * guards, so it needs neither hb's executable nor its configuration, nor /var.
  */
-import { quoteShellArgument } from "../../../base/mod.ts";
+import { quoteShellArgument, shellProgram } from "../../../base/mod.ts";
+import FSTAB_MASKS from "./fstab_masks.sh" with { type: "text" };
 import { GENERATORS, GUARD_PREFIX, ownerLineOf, PERMANENT_UNITS } from "./paths.ts";
 
 export const generatorPathOf = (hbUnit: string): string =>
@@ -23,11 +24,16 @@ export function generatorOf(
   stateDirectory: string,
   files: ReadonlyMap<string, string>,
   units: string = PERMANENT_UNITS,
+  fstab: string = "/etc/fstab",
 ): string {
   const owner = quoteShellArgument(ownerLineOf(stateDirectory));
   const directories = new Set([...files.keys()].flatMap((path) => /^.*(?=\/)/.exec(path) ?? []));
   const writes = [...files]
     .map(([path, text]) => `printf %s ${quoteShellArgument(text)} >./${quoteShellArgument(path)}`);
+  const mounts = [...directories].flatMap((name) => /^.*\.mount(?=\.d$)/.exec(name) ?? []);
+  const masks = `fstab=${quoteShellArgument(fstab)}
+set -- ${mounts.map(quoteShellArgument).join(" ")}
+${shellProgram(FSTAB_MASKS)}`;
   return `#!/bin/sh
 # Written by hb. Provides the start guards while ${hbUnit} is enabled.
 ${ownerLineOf(stateDirectory)}
@@ -38,5 +44,5 @@ cd "\${2:?}" || exit
 umask 022
 mkdir -p -- ${[...directories].map(quoteShellArgument).join(" ")}
 ${writes.join("\n")}
-`;
+${mounts.length === 0 ? "" : masks}`;
 }

@@ -22,7 +22,7 @@ export interface GuardedUnit {
   readonly sockets: readonly string[];
   /** The guarded mounts of its node that it may wait for. Empty for a mount and its parts. */
   readonly mounts: readonly string[];
-  /** For a mount: itself and the mounts that require it, such as a bind mount. */
+  /** For a mount: itself and the mounts that require it, also through a service. */
   readonly failedMounts: readonly string[];
   /** It belongs to a disk that may be the node's own, so its guard is neither added nor removed. */
   readonly isInDoubt: boolean;
@@ -61,8 +61,8 @@ export async function findGuardedUnits(
   const idOf = (name: string): string => shown.get(name)?.get("Id") ?? name;
   const socketsOf = (name: string): readonly string[] =>
     listed(shown.get(name), ["TriggeredBy"]).filter((one) => one.endsWith(".socket"));
-  const dependentMountsOf = (name: string): readonly string[] =>
-    isMount(name) ? listed(shown.get(name), ["RequiredBy", "BoundBy"]).filter(isMount) : [];
+  const dependentsOf = (name: string): readonly string[] =>
+    listed(shown.get(name), ["RequiredBy", "BoundBy"]).filter((one) => !one.endsWith(".target"));
   // A resource without a guard has no permit that could open the mount's.
   const mounts = [...Map.groupBy(unmanaged, ({ unit }) => unit).values()].filter((users) =>
     users.every((one) => one.sharing !== "own" && resources.some(({ id }) => id === one.resource))
@@ -76,7 +76,7 @@ export async function findGuardedUnits(
     for (const [name, unit] of found.value) shown.set(name, unit).set(idOf(name), unit);
     const next = level.flatMap((
       name,
-    ) => [...partsOf(idOf(name), shown.get(name)), ...socketsOf(name), ...dependentMountsOf(name)]);
+    ) => [...partsOf(idOf(name)), ...socketsOf(name), ...dependentsOf(name)]);
     level = [...new Set(next)].filter((name) => !shown.has(name));
   }
   const existing = resources
@@ -108,8 +108,8 @@ export async function findGuardedUnits(
     listed(shown.get(socket), ["WantedBy"]).includes("sockets.target");
   const failedMountsOf = (name: string): readonly string[] => {
     const failed = new Set([name].filter(isMount));
-    for (const mount of failed) for (const next of dependentMountsOf(mount)) failed.add(next);
-    return [...failed].toSorted();
+    for (const unit of failed) for (const next of dependentsOf(unit)) failed.add(next);
+    return [...failed].filter(isMount).toSorted();
   };
   const guardedMounts = [...units].filter(([name]) => isMount(name));
   const mountsOf = (name: string, { colocated }: GuardedResource): readonly string[] =>
