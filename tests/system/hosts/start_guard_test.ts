@@ -22,6 +22,9 @@ const FILES: Readonly<Record<string, string>> = {
   "suite.service": "[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStart=/bin/true\n" +
     `[Unit]\nWants=member.service${AT_BOOT}`,
   "member.service": `${server("member")}\n[Unit]\nPartOf=suite.service`,
+  "app.target": `[Unit]\nWants=wanted.service common.service network-online.target${AT_BOOT}`,
+  "wanted.service": server("wanted"),
+  "common.service": `[Service]\nExecStart=/bin/sleep infinity${AT_BOOT}`,
   "lazy.socket": "[Socket]\nListenStream=127.0.0.1:7000",
   "lazy.service": server("lazy"),
   "real.service": `${server("real")}${AT_BOOT}\nAlias=alias.service`,
@@ -49,16 +52,17 @@ params = { device = "/opt", directory = "/srv/my-data/", fstype = "none", option
   queue: 'agent = "systemd:srv-queue.mount"',
   store: `agent = 'systemd:${STORE}'`,
   suite: 'agent = "systemd:suite"',
+  app: 'agent = "systemd:app.target"',
   socket: 'agent = "systemd:lazy.socket"',
   lazy: 'agent = "systemd:lazy"',
   aliased: 'agent = "systemd:alias"',
   legacy: 'agent = "lsb:legacy"',
 };
 
-const SERVICES = "store@a\\\\x2db suite member lazy.socket lazy real legacy";
+const SERVICES = "store@a\\\\x2db suite member app.target wanted lazy.socket lazy real legacy";
 const MOUNTS = "srv-queue.mount srv-my\\\\x2ddata.mount";
 const STARTS = `${SERVICES} ${MOUNTS}`;
-const ALL = "/srv/my-data /srv/queue lazy legacy member real store";
+const ALL = "/srv/my-data /srv/queue lazy legacy member real store wanted";
 
 const fileWith = (members: readonly string[]): string =>
   labClusterToml({
@@ -102,7 +106,7 @@ const awaitGuards = (host: BootedHost, directory = GENERATED): Promise<void> =>
   eventuallyMatches(
     () =>
       host.shell(`systemctl show -p DropInPaths ${STARTS} | grep -c '${directory}/[^ ]*guard'; :`),
-    /^9$/m,
+    /^11$/m,
   );
 
 bareHostScenario("the start guard", async (lab, context) => {
@@ -114,6 +118,7 @@ bareHostScenario("the start guard", async (lab, context) => {
     await from.shell(`hb move data ${to.name} && hb clear data`);
     await awaitRunning(to, ALL);
     assertEquals(await running(from), "");
+    await from.shell("systemctl is-active common");
   };
 
   await Promise.all(lab.hosts.map(async (host) => {
@@ -128,9 +133,12 @@ bareHostScenario("the start guard", async (lab, context) => {
       await host.write(`${UNITS}/${name}`, `${text}\n`);
     }
     await host.shell(
-      `systemctl enable backup real suite '${STORE}'; systemctl enable --now real.socket`,
+      `systemctl enable backup real suite app.target '${STORE}'
+systemctl enable --now real.socket common`,
     );
   }));
+  // The stop of a target before the set-up leaves such a copy.
+  await n2.shell("systemctl start wanted");
   await installCluster(lab.hosts, HB[0], fileWith(Object.keys(MEMBERS)));
   await awaitRunning(n1, ALL);
   await Promise.all([awaitGuards(n1), awaitGuards(n2)]);
@@ -275,6 +283,7 @@ chmod +x /usr/local/bin/hb && mv /etc/hb.away /etc/hb && systemctl start hb`);
     await n1.shell(`set -e; systemctl stop hb; rm ${generators}/hb-guard-hb
 mount --bind -o ro ${generators} ${generators}; systemctl daemon-reload; systemctl start hb`);
     await awaitGuards(n1, "/run/systemd/system");
+    await eventuallyMatches(async () => (await n1.hb("check")).output, /Unit enabled/);
     await n1.shell("systemctl stop hb");
     await assertGuarded(n1);
     await n1.shell(`umount ${generators} && systemctl start hb`);

@@ -7,6 +7,7 @@ import { findGuardedUnits } from "../../../src/daemon/agent/start_guard/guarded_
 import { generatorOf } from "../../../src/daemon/agent/start_guard/generator.ts";
 import { readLiveStates } from "../../../src/daemon/agent/start_guard/live_states.ts";
 import { unitOfResource } from "../../../src/daemon/agent/start_guard/permit.ts";
+import { findTargetMembers } from "../../../src/daemon/agent/start_guard/target_members.ts";
 import {
   asNodeName,
   asResourceId,
@@ -99,6 +100,41 @@ const showOf = (units: Readonly<Record<string, Record<string, string>>>): ShowUn
   Promise.resolve(
     ok(new Map(names.map((name) => [name, new Map(Object.entries(units[name] ?? {}))]))),
   );
+
+Deno.test("a target's members are the units that only it starts", async () => {
+  const units: Readonly<Record<string, Record<string, string>>> = {
+    "default.target": { Wants: "app.target chronyd.service docker.socket backup.timer" },
+    "docker.socket": { Triggers: "docker.service" },
+    "backup.timer": { Triggers: "backup.service" },
+    "backup.service": { Requires: "db.service" },
+    "nginx.service": { Wants: "php.service" },
+    "app.target": {
+      Wants: "web.service jobs.target chronyd.service docker.service php.service nginx.service " +
+        "time-sync.target srv.mount absent.service hb-guard-app.target.service",
+      Requires: "db.service",
+    },
+    "web.service": { Requires: "db.service", Wants: "helper.service" },
+    "jobs.target": { Wants: "mail.timer" },
+    "time-sync.target": { FragmentPath: "/usr/lib/systemd/system/time-sync.target" },
+    "absent.service": { LoadState: "not-found" },
+  };
+  const show: ShowUnits = (names, properties) =>
+    showOf(
+      Object.fromEntries(names.map((name) => [name, { LoadState: "loaded", ...units[name] }])),
+    )(names, properties);
+  const members = await findTargetMembers(["app.target"], ["nginx.service"], show);
+  assert(members.ok);
+  assertEquals(Object.fromEntries(members.value), {
+    "db.service": ["app.target"],
+    "jobs.target": ["app.target"],
+    "mail.timer": ["jobs.target"],
+    "web.service": ["app.target"],
+  });
+  const resources = guarded(configOf(table("app", "systemd:app.target")));
+  const found = await findGuardedUnits(resources, [], show, [], members.value);
+  assert(found.ok);
+  assertEquals(found.value.map(({ name }) => name), ["app.target", ...members.value.keys()]);
+});
 
 Deno.test("the mounts that fail with a refused mount are found through each other", async () => {
   const config = configOf(table("disk", "systemd:srv.mount"));

@@ -127,6 +127,15 @@ export const bootFilesOf = (
     return [[`${target}.d/${fileNameOf(mount)}.conf`, text], [mask, ""]];
   });
 
+export const memberFileOf = (
+  member: string,
+  targets: readonly string[],
+  stateDirectory: string,
+): GuardFile => [
+  `${member}.d/${GUARD_PREFIX}member.conf`,
+  textOf("this unit stops with its target", stateDirectory, [`PartOf=${targets.join(" ")}`]),
+];
+
 const textOf = (purpose: string, stateDirectory: string, lines: readonly string[]): string =>
   [`# Written by hb, so that ${purpose}.`, ownerLineOf(stateDirectory), "[Unit]", ...lines, ""]
     .join("\n");

@@ -13,6 +13,7 @@ import { unitListOf } from "../../../engine/executor/mod.ts";
 import type { UnmanagedMount } from "../../../model/mod.ts";
 import type { ShowUnits, UnitProperties } from "../show_units.ts";
 import type { GuardedResource } from "./guarded_resources.ts";
+import type { TargetMembers } from "./target_members.ts";
 
 export interface GuardedUnit {
   readonly name: string;
@@ -39,7 +40,7 @@ const PROPERTIES: readonly string[] = [
 const listed = (unit: UnitProperties | undefined, names: readonly string[]): readonly string[] =>
   names.flatMap((name) => unitListOf(unit, name));
 
-function partsOf(name: string, unit: UnitProperties | undefined): readonly string[] {
+function ownPartsOf(name: string, unit: UnitProperties | undefined): readonly string[] {
   if (/\.(socket|automount)$/.test(name)) return listed(unit, ["Triggers"]);
   const needs = listed(unit, NEEDS);
   // systemd starts the dependencies of a skipped unit, and fsck would write to the peer's disk.
@@ -50,15 +51,23 @@ function partsOf(name: string, unit: UnitProperties | undefined): readonly strin
 
 const isMount = (name: string): boolean => name.endsWith(".mount");
 
-/** @param others the units of the remaining resources, which get no guard as parts either. */
+/**
+ * @param others the units of the remaining resources, which get no guard as parts either.
+ * @param members count as parts before systemd has loaded their `PartOf=`.
+ */
 export async function findGuardedUnits(
   resources: readonly GuardedResource[],
   others: readonly string[],
   show: ShowUnits,
   unmanaged: readonly UnmanagedMount[] = [],
+  members: TargetMembers = new Map(),
 ): Promise<Result<readonly GuardedUnit[], string>> {
   const shown = new Map<string, UnitProperties>();
   const idOf = (name: string): string => shown.get(name)?.get("Id") ?? name;
+  const partsOf = (name: string): readonly string[] => [
+    ...ownPartsOf(name, shown.get(name)),
+    ...[...members].flatMap(([member, targets]) => targets.includes(name) ? member : []),
+  ];
   const socketsOf = (name: string): readonly string[] =>
     listed(shown.get(name), ["TriggeredBy"]).filter((one) => one.endsWith(".socket"));
   const dependentsOf = (name: string): readonly string[] =>
@@ -92,7 +101,7 @@ export async function findGuardedUnits(
     for (const name of reached) {
       const starters = getOrInsertComputed(units, name, () => [owners.get(name) ?? resource]);
       if (!starters.includes(resource)) starters.push(resource);
-      for (const part of partsOf(name, shown.get(name))) {
+      for (const part of partsOf(name)) {
         if (!owners.has(part) && !unguarded.has(part)) reached.add(part);
       }
       for (const other of listed(shown.get(name), [...NEEDS, "Triggers"])) {
@@ -102,7 +111,7 @@ export async function findGuardedUnits(
     }
   }
   const inDoubt = mounts.filter(({ unit, sharing }) => sharing === "unknown" && !owners.has(unit))
-    .flatMap(({ unit }) => [unit, ...partsOf(unit, shown.get(unit))]);
+    .flatMap(({ unit }) => [unit, ...partsOf(unit)]);
   const startsAtBoot = (socket: string): boolean =>
     !owners.has(socket) && !unguarded.has(socket) &&
     listed(shown.get(socket), ["WantedBy"]).includes("sockets.target");

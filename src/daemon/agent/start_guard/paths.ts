@@ -36,7 +36,7 @@ export const MASK_LINE = "# Mask: ";
 const PATTERNS: string = [
   ...[PERMANENT_UNITS, RUNTIME_UNITS]
     .flatMap((root) => [`${root}/${GUARD_PREFIX}*.service`, `${root}/*.d/${START_GUARD_DROP_IN}`]),
-  `${RUNTIME_UNITS}/*.target.d/${GUARD_PREFIX}*.conf`,
+  `${RUNTIME_UNITS}/*.d/${GUARD_PREFIX}*.conf`,
   `${GENERATORS}/${GUARD_PREFIX}*`,
 ].join(" ");
 

@@ -32,13 +32,14 @@ import { awaitWithTimeout } from "../../../host/system/time_limit.ts";
 import { setTimeout } from "../../../host/system/timers.ts";
 import { showUnitsWith } from "../show_units.ts";
 import { GuardFiles } from "./guard_files.ts";
-import { bootFilesOf, guardFilesOf, noticeDirectoryOf } from "./guard_text.ts";
+import { bootFilesOf, guardFilesOf, memberFileOf, noticeDirectoryOf } from "./guard_text.ts";
 import { type GuardedResource, guardedResourcesOf } from "./guarded_resources.ts";
 import { findGuardedUnits, type GuardedUnit } from "./guarded_units.ts";
 import { readLiveStates } from "./live_states.ts";
 import { hasGuard, isRequiredBy } from "./paths.ts";
 import { permitOf, setPermit, setPermitFor, unitOfResource } from "./permit.ts";
 import { type Permit, permitFor } from "./permit_rule.ts";
+import { findTargetMembers } from "./target_members.ts";
 
 /** A unit can gain parts, and an administrator's override should not last. */
 const INTERVAL: Millis = 60_000;
@@ -118,8 +119,12 @@ export class StartGuards {
 
   /** Brings the permits up to date, because an agent may begin before the engine's turn has ended. */
   async prepare({ resource, action }: ResourceAgentOperation): Promise<void> {
-    const unit = action === "start" || action === "stop" ? unitOfResource(resource) : null;
-    if (unit === null) return;
+    const unit = unitOfResource(resource);
+    // A probe finds a member that runs without its target only after the first update.
+    if (action === "probe" && unit?.endsWith(".target")) {
+      await awaitWithTimeout(UPDATE_WITHIN, this.#updated);
+    }
+    if (unit === null || (action !== "start" && action !== "stop")) return;
     if (this.#permits.get(unit) !== (action === "start" ? "granted" : "stopping")) this.review();
     // An earlier configuration may have left a guard.
     if (!this.#permits.has(unit)) setPermitFor(resource, action);
@@ -222,17 +227,20 @@ export class StartGuards {
     const { mounts: last, until = 0 } = this.#doubt ?? {};
     if (last === JSON.stringify(mounts) && bootNow() < until) return DOUBT_INTERVAL;
     this.#doubt = null;
-    const units = mounts.ok
-      ? await findGuardedUnits(resources, this.#otherUnits, show, mounts.value)
-      : mounts;
-    if (isCancelled()) return Infinity;
-    if (!units.ok) {
-      this.#report([`Cannot update the start guards: ${units.problem}`]);
+    const retry = (problem: string): Millis => {
+      if (!isCancelled()) this.#report([`Cannot update the start guards: ${problem}`]);
       return RETRY;
-    }
+    };
+    if (!mounts.ok) return retry(mounts.problem);
+    const others = this.#otherUnits;
+    const members = await findTargetMembers(resources.map(({ unit }) => unit), others, show);
+    if (!members.ok) return retry(members.problem);
+    const units = await findGuardedUnits(resources, others, show, mounts.value, members.value);
+    if (!units.ok) return retry(units.problem);
+    if (isCancelled()) return Infinity;
     this.#units = units.value;
     this.#setPermits(new Map());
-    this.#guardsMount ||= mounts.ok && mounts.value.length > 0;
+    this.#guardsMount ||= mounts.value.length > 0;
     const isDecided = ({ starters }: GuardedUnit): boolean =>
       starters.every(({ unit }) => this.#permits.get(unit) !== "unchanged");
     const written = units.value
@@ -245,7 +253,8 @@ export class StartGuards {
       ),
       ...guardFilesOf(guarded, resources, stateDirectory),
     ]);
-    const problems = await this.#files.update(new Map(files));
+    const memberFiles = [...members.value].map((one) => memberFileOf(...one, stateDirectory));
+    const problems = await this.#files.update(new Map([...files, ...memberFiles]));
     this.#report(problems);
     if (units.value.some(({ isInDoubt }) => isInDoubt)) {
       this.#doubt = { mounts: JSON.stringify(mounts), until: bootNow() + RETRY };

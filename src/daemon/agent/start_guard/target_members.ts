@@ -1,0 +1,62 @@
+/**
+ * A *member* is a unit that a guarded target starts. systemd stops it with the target only if it has
+ * `PartOf=`, so a move would leave it running. hb adds that setting, which makes each member a part.
+ *
+ * A target also wants units of the host, such as chronyd. A unit that the boot or another resource
+ * starts is therefore no member, and neither is a package's target, such as network-online.target.
+ */
+import { ok, type Result } from "../../../base/mod.ts";
+import { unitListOf } from "../../../engine/executor/mod.ts";
+import type { ShowUnits, UnitProperties } from "../show_units.ts";
+import { GUARD_PREFIX } from "./paths.ts";
+
+/** The targets that start each member. */
+export type TargetMembers = ReadonlyMap<string, readonly string[]>;
+
+const NEEDS: readonly string[] = ["Wants", "Requires", "BindsTo"];
+const PROPERTIES: readonly string[] = ["Id", "LoadState", "FragmentPath", "Triggers", ...NEEDS];
+
+/** @param others the units of the resources that have no guard. */
+export async function findTargetMembers(
+  guarded: readonly string[],
+  others: readonly string[],
+  show: ShowUnits,
+): Promise<Result<TargetMembers, string>> {
+  const targets = guarded.filter((name) => name.endsWith(".target"));
+  const roots = targets.length === 0 ? [] : ["default.target", ...guarded, ...others];
+  const shown = new Map<string, UnitProperties>();
+  const idOf = (name: string): string => shown.get(name)?.get("Id") ?? name;
+  const startedBy = (name: string): readonly string[] =>
+    [...NEEDS, ...name.endsWith(".socket") ? ["Triggers"] : []]
+      .flatMap((setting) => unitListOf(shown.get(name), setting))
+      .filter((one) => !/\.(device|slice)$/.test(one) && !one.startsWith(GUARD_PREFIX));
+  for (let level = roots; level.length > 0;) {
+    const found = await show(level, PROPERTIES);
+    if (!found.ok) return found;
+    for (const [name, unit] of found.value) shown.set(name, unit).set(idOf(name), unit);
+    level = [...new Set(level.flatMap(startedBy))].filter((name) => !shown.has(name));
+  }
+  const members = new Map<string, readonly string[]>();
+  for (const target of new Set(targets.map(idOf))) {
+    const foreign = new Set(roots.map(idOf));
+    for (const name of foreign) {
+      if (name !== target) startedBy(name).forEach((one) => foreign.add(idOf(one)));
+    }
+    const parents = new Set([target]);
+    for (const parent of parents) {
+      for (const name of startedBy(parent).map(idOf).toSorted()) {
+        if (foreign.has(name) || !mayBeMember(name, shown.get(name))) continue;
+        members.set(name, [...members.get(name) ?? [], parent]);
+        if (name.endsWith(".target")) parents.add(name);
+      }
+    }
+  }
+  return ok(members);
+}
+
+/** A mount stops as the target's disk. */
+const mayBeMember = (name: string, unit: UnitProperties | undefined): boolean =>
+  unit?.get("LoadState") === "loaded" &&
+  (name.endsWith(".target")
+    ? !/^(\/usr)?\/lib\//.test(unit.get("FragmentPath") ?? "")
+    : /\.(service|socket|timer|path)$/.test(name));
