@@ -229,6 +229,12 @@ export class Executor {
     return records.every(hasResourceFinishedStopping);
   }
 
+  /** Stops a resource without a DC, even if it counts as stopped. */
+  stopFinally(id: ResourceId): void {
+    const record = this.#records.get(id);
+    if (record) this.#begin(record, { action: "stop", meta: {}, isLocal: true, purpose: "final" });
+  }
+
   markInterrupted(id: ResourceId, mark: ResourceReport["interrupted"]): void {
     const record = this.#records.get(id);
     if (record === undefined || record.interrupted === mark) return;

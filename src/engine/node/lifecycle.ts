@@ -17,6 +17,7 @@ import type { Leadership } from "../coordinator/mod.ts";
 import { LEASE_FRACTION, type Membership } from "../membership/mod.ts";
 import {
   type ClusterConfig,
+  type Disk,
   type Event,
   type Instant,
   millisBetween,
@@ -75,6 +76,7 @@ export class Lifecycle {
    * running. This is the time at which that wait began, or null if the node is not waiting.
    */
   #awaitsPeersSince: Instant | null = null;
+  readonly #stoppedAgain = new Set<ResourceId>();
   #hadLease = false;
   #panic: string | null = null;
 
@@ -88,6 +90,7 @@ export class Lifecycle {
     private readonly interruptions: Interruptions,
     private readonly hang: HangRecovery,
     readonly pause: PauseRecovery,
+    private readonly disks: () => readonly Disk[],
   ) {}
 
   get deadline(): Instant {
@@ -399,6 +402,7 @@ export class Lifecycle {
     if (executor.isProbing) return [];
     const remains = this.leftByShutdown(config);
     if (executor.active().every(remains)) {
+      if (!executor.isStopping) this.#stopBusyDisk(remains);
       return executor.isStopping ? [] : this.#leaveOnceAcknowledged(config, now);
     }
     this.#awaitsPeersSince = null;
@@ -410,6 +414,19 @@ export class Lifecycle {
     const why =
       "hb is shutting down and the DC cannot plan their stops; check the order constraints";
     return this.#beginLocalStopWithLease(why, () => this.leftByShutdown(config), now);
+  }
+
+  /**
+   * A planned stop succeeds although its disk stays busy, and only this node's reports then keep the
+   * peers off that disk. They can forget the last report, so a final stop must free it or fail.
+   */
+  #stopBusyDisk(remains: ResourcePredicate): void {
+    const busy = this.disks().find(({ resource, unit, atStop }) =>
+      unit === null && atStop === "busy" && !remains(resource) && !this.#stoppedAgain.has(resource)
+    );
+    if (busy === undefined) return;
+    this.#stoppedAgain.add(busy.resource);
+    this.executor.stopFinally(busy.resource);
   }
 
   /**

@@ -91,6 +91,7 @@ export function createNodeParts(init: NodeEngineOptions) {
   const watched = { self, membership, reports, leadership };
   const entries = new NodeEntries(watched, saved?.nodes ?? {}, stateSavedInThisBoot(init) !== null);
   const serviceHold = new ServiceHold(self, membership, entries, executor);
+  const observations = new ObservationTracker(self, generation, membership, reports, executor);
   return {
     self,
     absentNodes: new AbsentNodes(membership, reports, leadership),
@@ -118,13 +119,14 @@ export function createNodeParts(init: NodeEngineOptions) {
       new Interruptions(executor, membership, reports),
       new HangRecovery(membership, init.hangTimeout, lease?.heard ?? {}, config, now),
       new PauseRecovery(self, membership, executor),
+      () => observations.disksOf(self) ?? [],
     ),
     links: new LocalLinkStateTracker(self, config.links),
     manualControl: new ManualControl(self, executor, reports, runtimeSettings),
     manualStarts: new ManualStarts(self, membership, reports, executor, runtimeSettings),
     membership,
     removed: new RemovedResources(config),
-    observations: new ObservationTracker(self, generation, membership, reports, executor),
+    observations,
     outbox: new Outbox(codec, membership, executor, init),
     throttle: new LoadThrottle(init.processors),
     persistence: new SavedStateWriteTracker(boot, saved?.nodes ?? {}),
