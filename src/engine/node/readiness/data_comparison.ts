@@ -19,6 +19,7 @@ import {
   type ClusterState,
   colocatedUnits,
   type DataMismatch,
+  type DataPath,
   type DataSurvey,
   type Disk,
   errorIfRuntimeSettingsTooLarge,
@@ -28,8 +29,10 @@ import {
   isOnSharedStorage,
   isStartedAndNotStopping,
   MAX_VALUE_OR_MESSAGE_LENGTH,
+  mountPointsOf,
   type NodeName,
   type NodeReport,
+  REQUIRED_MOUNT,
   type ResourceConfig,
   type ResourceId,
   resourcesWithComparedData,
@@ -176,11 +179,15 @@ export class DataComparison {
   ): DataMismatch | "pending" | null {
     if (survey === undefined) return this.#host.surveys === undefined ? "pending" : null;
     if (started.uuid && disks.every(({ isShared }) => !isShared)) return null;
+    // The record may be older than the mount's resource, and a survey omits a managed mount.
+    const managed = mountPointsOf(config.resources);
+    const isNeeded = ({ setting, path }: DataPath): boolean =>
+      setting !== REQUIRED_MOUNT || !managed.includes(path);
     const compare = (active: DataSurvey): DataMismatch | null =>
       findDataMismatch(
         active.uuid ? id : agent.type,
         {
-          ...withoutDisks(active, own),
+          ...withoutDisks({ ...active, paths: active.paths.filter(isNeeded) }, own),
           node: node === this.self ? `${node} before its reboot` : node,
         },
         { ...survey, node: this.self },

@@ -6,6 +6,7 @@ import {
   type DataSurvey,
   type Disk,
   type NodeName,
+  REQUIRED_MOUNT,
 } from "../../../../src/model/mod.ts";
 import { clusterConfig } from "../../../support/cluster_config.ts";
 import { activeOn, engineOf, hb } from "../../cli/simulated_cluster.ts";
@@ -42,7 +43,7 @@ class Pair {
       defaults: ['monitor = "1s"'],
       resource: {
         app: ['agent = "ocf:sim:app"', ...keys],
-        disk: ['agent = "ocf:sim:Filesystem"'],
+        disk: ['agent = "ocf:sim:Filesystem"', 'params = { directory = "/srv" }'],
       },
     }));
     const verify = rig.readiness.verify.bind(rig.readiness);
@@ -207,4 +208,15 @@ Deno.test("a new file system after a reboot of both nodes names the remedy", asy
   assertMatch(await hb(rig, n1, "accept-data-loss main n1 --yes"), /^\[0\]/);
   rig.run(2000);
   assertEquals(activeOn(rig, app), [n1]);
+});
+
+Deno.test("a required mount that has become a resource is no difference", async () => {
+  const pair = new Pair();
+  const required: DataSurvey = {
+    paths: [{ setting: REQUIRED_MOUNT, path: "/srv", mountPoint: "/srv", storage: "disk" }],
+  };
+  pair.surveys.set(n1, required).set(n2, required);
+  await hb(pair.rig, n1, "restart app");
+  pair.edit(n1, required).edit(n1, { paths: [] }).edit(n2, { paths: [] });
+  assertEquals(pair.problemOf(n2), "");
 });
