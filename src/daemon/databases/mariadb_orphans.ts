@@ -21,7 +21,9 @@ const TCP_SESSIONS = "select id, substring_index(host, ':', -1), @@port, " +
   `command in ('Query', 'Execute', 'Bulk_execute', 'Killed') ${SESSIONS} ` +
   "host like '%:%' and user <> 'system user' and id <> connection_id()";
 
-const COUNT_PEER_PORTS = `all=$(ss -Htn "$0") && echo "$all" | sed 's/.*://' | sort | uniq -c`;
+/** A local proxy closes its connection when the address's removal has ended its client's. */
+const COUNT_PEER_PORTS =
+  `all=$(ss -Htn "$0") && echo "$all" | sed '/^CLOSE-WAIT/d; s/.*://' | sort | uniq -c`;
 
 const countsIn = (output: string): ReadonlyMap<string, number> =>
   new Map([...output.matchAll(/^ *(\d+) (\d+) *$/gm)].map(([, count, port]) => [port!, +count!]));

@@ -2,7 +2,7 @@ import { assert, assertEquals } from "@std/assert";
 import { mariadbUnitsIn } from "../../../src/daemon/agent/unit_overrides.ts";
 import { readStatus, type Status } from "../../../src/daemon/databases/mariadb_status.ts";
 import { findOmitted } from "../../../src/daemon/databases/mariadb_filters.ts";
-import { orphansIn } from "../../../src/daemon/databases/mariadb_orphans.ts";
+import { findOrphans, orphansIn } from "../../../src/daemon/databases/mariadb_orphans.ts";
 import { MariadbWatch } from "../../../src/daemon/databases/mariadb_watch.ts";
 import { holdsWithin } from "../../../src/daemon/databases/probe.ts";
 import { asNodeName } from "../../../src/model/mod.ts";
@@ -227,4 +227,21 @@ Deno.test("only a session whose connection is gone is an orphan", () => {
     suspected: [26, 27, 28],
     certain: [26],
   });
+});
+
+Deno.test("a statement is an orphan once its local proxy has closed the connection", async () => {
+  using server = Deno.listen({ hostname: "127.0.0.1", port: 0 });
+  const proxy = await Deno.connect({ hostname: "127.0.0.1", port: server.addr.port });
+  using session = await server.accept();
+  const client = `printf '7\\t${proxy.localAddr.port}\\t${server.addr.port}\\t1\\n'; :`;
+  const find = () =>
+    findOrphans(client, ["192.0.2.9"], async (script, operand) => {
+      const { stdout, success } = await new Deno.Command("sh", { args: ["-c", script, operand] })
+        .output();
+      return { output: new TextDecoder().decode(stdout), hasEnded: true, isGood: success };
+    });
+  assertEquals(await find(), { suspected: [], certain: [] });
+  proxy.close();
+  assertEquals(await session.read(new Uint8Array(1)), null);
+  assertEquals(await find(), { suspected: [7], certain: [7] });
 });
