@@ -12,7 +12,7 @@ import {
 
 /** The generated query. It still counts after an edit of the names, or of the command around it. */
 const QUERY =
-  /HOME=~root [^|;]*?((?:\/[\w./-]*\/)?\b(?:mariadb|mysql) [^|;]*?) -NBe "show variables like 'read_only'"/;
+  /HOME=~root [^|;]*?((?:\b\w+=\S* )*(?:\/[\w./-]*\/)?\b(?:mariadb|mysql) .*?) -NBe "show variables like 'read_only'"/;
 
 export const isGeneratedQuery = (command = ""): boolean => QUERY.test(command);
 

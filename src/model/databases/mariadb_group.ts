@@ -9,6 +9,8 @@ export interface MariadbGroup {
   readonly addresses: readonly ResourceId[];
   /** The nodes report their servers under this name. */
   readonly check: ResourceId;
+  /** The node attribute that the check sets. */
+  readonly attribute: string;
   /** Shell code that logs in to the local server. */
   readonly client: string;
 }
@@ -24,9 +26,15 @@ export const mariadbGroupsOf = (config: ClusterConfig): readonly MariadbGroup[] 
       config.groups.flatMap((group) => {
         const { mariadb } = group.replication ?? {};
         const addresses = mariadb === undefined ? [] : addressesOfGroup(group, config);
-        return mariadb === undefined || addresses.every(({ overlap }) => overlap)
-          ? []
-          : { name: group.name, addresses: addresses.map(({ id }) => id), ...mariadb };
+        if (mariadb === undefined || addresses.every(({ overlap }) => overlap)) return [];
+        const { params } = config.resources.find(({ id }) => id === mariadb.check) ?? {};
+        const attribute = params?.["name"] || mariadb.check;
+        return {
+          name: group.name,
+          addresses: addresses.map(({ id }) => id),
+          attribute,
+          ...mariadb,
+        };
       }),
   );
 

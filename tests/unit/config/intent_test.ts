@@ -134,3 +134,19 @@ Deno.test("known_service supplies what the file omits, and no digest contains it
     DIGESTS.ofConfig(resource("nginx", `${KNOWN}preflight = []`)),
   );
 });
+
+Deno.test("the released query keeps its login after an edit of the options", () => {
+  const clientAfter = (from: string, to: string) =>
+    mariadbGroupsOf(load(RELEASED.replace(from, () => to)))[0]?.client ?? "";
+  assertMatch(clientAfter("--protocol", "'-pa;b' --protocol"), /^HOME=~root mariadb '-pa;b' --pro/);
+  assertMatch(clientAfter("--protocol", "-p$(cat f | tr -d x) --protocol"), /tr -d x\) --pro/);
+  assertMatch(clientAfter("~root ", "~root MYSQL_PWD=x "), /^HOME=~root MYSQL_PWD=x mariadb --pro/);
+});
+
+Deno.test("a replicated group reads its check under the attribute's own name", () => {
+  const own = '[[resource]]\nname = "mine"\nagent = "ocf:hb:check"\n' +
+    'params = { database = "mariadb", name = "fit" }\n';
+  const attributeOf = (tables: string) =>
+    mariadbGroupsOf(load(site("db", 9, 'replicated = "mariadb"') + tables))[0]?.attribute;
+  assertEquals([attributeOf(own), attributeOf("")], ["fit", "mariadb-check"]);
+});

@@ -146,7 +146,7 @@ export class MariadbReplicas {
     const behind = replica?.channels === undefined
       ? own?.isPending ? object("lagging") : object("unreadable", node)
       : object(channel === undefined ? "absent" : isRunning ? "lagging" : "stopped");
-    const passesCheck = Number(attributesOf(source, view)[group.check]) > 0;
+    const passesCheck = Number(attributesOf(source, view)[group.attribute]) > 0;
     const isSilent = from?.state === "silent";
     // `update` may not have seen the latest reports yet.
     if (this.#holdersOf(group, source, view, now).includes(source)) {
