@@ -117,12 +117,16 @@ export function removeNodeFromConfig(name: string): ConfigTextTransform {
     editTables("location", ({ node }, path) => node === name ? unsetTomlValue(path) : ok),
     // A fence device without a `nodes` or `from` key applies to all nodes, so these keys must not
     // become unset. If the removed node is the device's only target, remove the device. If it is
-    // the only node that may use the device, refuse the change.
+    // the only node that may use the device, refuse the change, unless only the target remains.
     editTables("fence", (device, path) => {
       if (isAlone(device.nodes)) return unsetTomlValue(path);
-      return isAlone(device.from)
-        ? () => refuse(`only ${name} may use the fence device ${device.name}; change its from key`)
-        : prune(device, path, "nodes", "from", "delay");
+      return (text) => {
+        const others = nodeNames(text).filter((one) => one !== name);
+        const isTargetLast = others.length === 1 && namesIn(device.nodes).includes(others[0]!);
+        return isAlone(device.from) && !isTargetLast
+          ? refuse(`only ${name} may use the fence device ${device.name}; change its from key`)
+          : prune(device, path, "nodes", "from", "delay")(text);
+      };
     }),
     editTables(
       "notify",

@@ -107,3 +107,17 @@ level = 9
   const added = edited(addNodeToConfig("c", false, ends), text);
   assertEquals(readTomlValue(added, ["fence", "own", "from"]), ["old.example", "c"]);
 });
+
+Deno.test("a pair's node can go although only it may fence the other, and its successor may too", () => {
+  const text = `${PAIR}
+[[fence]]
+name = "ipmi-b"
+agent = "fence_ipmilan"
+nodes = ["b"]
+from = ["old.example"]
+`;
+  const result = removeNodeFromConfig("old.example")(text);
+  assert(result.ok);
+  assertEquals(readTomlValue(result.value, ["fence", "ipmi-b", "nodes"]), ["b"]);
+  assertEquals(readTomlValue(result.value, ["fence", "ipmi-b", "from"]), undefined);
+});
