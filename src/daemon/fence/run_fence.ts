@@ -81,14 +81,20 @@ export class FenceOperationRunner {
   }
 
   async #monitor(operation: FenceAgentOperation): Promise<FenceAgentResult> {
+    const start = bootNow();
     const { outcome, isCancelled } = await this.#runCancellable(
       operation.isHypervisor
         ? { ...operation, action: "status", target: this.host.node }
         : operation,
       this.#monitors,
     );
-    return isCancelled
-      ? failedFenceOutcome("monitor cancelled because the device is needed to fence a node")
+    if (isCancelled) {
+      return failedFenceOutcome("monitor cancelled because the device is needed to fence a node");
+    }
+    const { isHypervisor: _, mayLackMachine, ...plain } = operation;
+    const left = Math.round(operation.timeout - millisBetween(start, bootNow()));
+    return outcome.kind === "failed" && mayLackMachine && left > 0
+      ? await this.#monitor({ ...plain, timeout: left })
       : outcome;
   }
 

@@ -13,7 +13,7 @@ import {
   type NodeName,
 } from "../../model/mod.ts";
 import { machineOf } from "./fence_level.ts";
-import type { FenceAgentOperation, FenceCallVerdict } from "./fence_operation.ts";
+import type { FenceAgentOperation, FenceCallVerdict, HypervisorRole } from "./fence_operation.ts";
 
 /**
  * The daemon aborts a fence agent at its timeout. If no result has arrived this long after the
@@ -107,7 +107,7 @@ export function newFenceDeviceCall(
   { device }: FenceDeviceQueue,
   task: QueuedFenceOrder | null,
   id: number,
-  isHypervisor: boolean,
+  role: HypervisorRole,
   now: Instant,
 ): Call {
   const { timeout } = device;
@@ -119,7 +119,7 @@ export function newFenceDeviceCall(
     target,
     timeout,
     ...task?.order.endsReboot && { endsReboot: true },
-    ...isHypervisor && { isHypervisor },
+    ...role,
   };
   return {
     operation,

@@ -30,7 +30,7 @@ import {
   reconfigureFenceDeviceQueue,
   updateFenceDeviceHealth,
 } from "./device_queue.ts";
-import { isFenceDeviceCalledViaAgent, isOnlyHypervisor } from "./fence_level.ts";
+import { hypervisorRoleOf, isFenceDeviceCalledViaAgent } from "./fence_level.ts";
 import {
   type FenceAgentResult,
   type FenceCallVerdict,
@@ -263,12 +263,8 @@ export class FenceExecutor {
       return;
     }
     queue.waiting = waiting;
-    const isHypervisor = isOnlyHypervisor(
-      this.fencing,
-      queue.device,
-      task?.order.target ?? this.self,
-    );
-    queue.call = newFenceDeviceCall(queue, task, ++this.#operations, isHypervisor, now);
+    const role = hypervisorRoleOf(this.fencing, queue.device, task?.order.target ?? this.self);
+    queue.call = newFenceDeviceCall(queue, task, ++this.#operations, role, now);
     if (task !== null) this.#begin(task, now);
     this.#effects.push({ kind: "runFence", operation: queue.call.operation });
   }

@@ -12,6 +12,7 @@ import {
   powerFenceDevicesOf,
   truncateWithEllipsis,
 } from "../../model/mod.ts";
+import type { HypervisorRole } from "./fence_operation.ts";
 
 export interface FenceLevelDeviceAction {
   readonly device: FenceDeviceConfig;
@@ -112,19 +113,20 @@ export function doesAttemptProveNodeFenced(
 const HYPERVISOR_AGENTS: readonly string[] = ["fence_virsh", "fence_vmware_rest", "fence_pve"];
 
 /**
- * True if the device is the only hypervisor of the node's level. A level with several
- * switches the machine off wherever it runs, so all but one of them rightly report it as off.
+ * A level with several hypervisors switches the machine off wherever it runs, so all but one of them
+ * rightly report it as off. With one on each level, only one may know the machine.
  */
-export function isOnlyHypervisor(
+export function hypervisorRoleOf(
   { devices }: FencingConfig,
   device: FenceDeviceConfig,
   node: NodeName,
-): boolean {
-  const hypervisors = devices.filter(({ agent, level, targets }) =>
-    agent.kind === "fence" && HYPERVISOR_AGENTS.includes(agent.name) && level === device.level &&
-    Object.hasOwn(targets, node)
+): HypervisorRole {
+  const all = devices.filter(({ agent, targets }) =>
+    agent.kind === "fence" && HYPERVISOR_AGENTS.includes(agent.name) && Object.hasOwn(targets, node)
   );
-  return hypervisors.length === 1 && hypervisors[0]?.name === device.name;
+  const [only, second] = all.filter(({ level }) => level === device.level);
+  if (second !== undefined || only?.name !== device.name) return {};
+  return { isHypervisor: true, ...all.length > 1 && { mayLackMachine: true } };
 }
 
 /** Names what the device switches for the node, so that a correction of the device changes it. */

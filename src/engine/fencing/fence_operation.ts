@@ -7,7 +7,7 @@ import type {
   PublishEventEffect,
 } from "../../model/mod.ts";
 
-export interface FenceAgentOperation {
+export interface FenceAgentOperation extends HypervisorRole {
   /** The ID of the call, unique within this daemon process. */
   readonly id: number;
   readonly device: FenceDeviceConfig;
@@ -17,8 +17,13 @@ export interface FenceAgentOperation {
   readonly timeout: Millis;
   /** The action is the power-on that completes a reboot. */
   readonly endsReboot?: true;
+}
+
+export interface HypervisorRole {
   /** The node may have left the device's machine, so a monitor reads this node's own state. */
   readonly isHypervisor?: true;
+  /** Another hypervisor may have the machine, so a monitor need not find it. */
+  readonly mayLackMachine?: true;
 }
 
 export type FenceExecutorEffect =

@@ -381,3 +381,17 @@ esac`,
       assertEquals(result, { kind: "failed", why: "n2 has migrated to another hypervisor" });
     }
   }));
+
+Deno.test("a hypervisor may lack this node's machine only if another one may have it", () =>
+  inDirectory(async (dir, host) => {
+    const device = await agent(dir, metadata(["plug"], ALL));
+    const script = "#!/bin/sh\n! grep -q action=status";
+    await Deno.writeTextFile(`${dir}/bin/fence_test`, script);
+    const monitor = (more: object) =>
+      new Promise<FenceAgentResult>((resolve) =>
+        new FenceOperationRunner(host, (_, outcome) => resolve(outcome))
+          .run({ ...fenceOperationFor(device, "monitor"), isHypervisor: true, ...more })
+      );
+    assertEquals((await monitor({})).kind, "failed");
+    assertEquals(await monitor({ mayLackMachine: true }), DONE);
+  }));
