@@ -20,7 +20,7 @@ import { parseTimeoutOption } from "../control/await_effect.ts";
 import type { CliIo } from "../io.ts";
 import { chooseBackendCheck } from "./backend_check.ts";
 import { discoverService } from "./discovery.ts";
-import { withoutOwnedDisks } from "./disk_owners.ts";
+import { requireUnusedDisks, withoutOwnedDisks } from "./disk_owners.ts";
 import { abortProcedure, parseConfigOrAbort, runAllOrAbort } from "../ssh/failure.ts";
 import { sendFinalRequest } from "./final_request.ts";
 import { generateResourceTable, membersOf, resourceNameOf } from "./first_config.ts";
@@ -83,6 +83,7 @@ export async function planBackend(
   const groupDisks = mountPointsOf(members).map((directory) => ({ directory }));
   const obstacles = new Obstacles();
   const surveyed = await surveyStack({ ...request, groupDisks }, hosts, obstacles);
+  requireUnusedDisks(surveyed, cluster.config, given);
   const { disks: newDisks = [], trials: diskTrials = [] } = surveyed.stack ?? {};
   const writer = started.find(({ agent }) => isServiceAgent(agent));
   for (const { mounter = active, directory, hiding } of newDisks) {

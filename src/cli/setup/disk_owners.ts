@@ -72,30 +72,7 @@ export async function requireNoForeignDisk(
   const { service, name, stack, stateless, replicated } = request;
   const managed = mountPointsOf(config.resources);
   if (managed.length === 0 || stateless || replicated) return;
-  const { members = [] } = config.groups.find((group) => group.name === name) ?? {};
-  for (const { device, directory } of stack?.disks ?? []) {
-    for (const owner of config.resources) {
-      const [point] = mountPointsOf([owner]);
-      if (point === undefined) continue;
-      const isOwn = members.includes(owner.id);
-      if (point === directory || owner.params["device"] === device) {
-        abortProcedure(
-          `The resource ${owner.id} already mounts ${
-            owner.params["device"] ?? "a disk"
-          } on ${point}. ` +
-            (service === null || isOwn
-              ? "Omit --disk, or change that resource with hb config edit"
-              : joinAdvice(request, false, owner, config, given)),
-        );
-      }
-      // The outer mount would cover the inner one, or take it along.
-      if (isWithin(point, directory) || (isWithin(directory, point) && !isOwn)) {
-        abortProcedure(
-          `${directory} overlaps ${point}, which ${owner.id} mounts; choose another directory`,
-        );
-      }
-    }
-  }
+  requireUnusedDisks(request, config, given);
   for (const unit of unitsOfStack(service, stack)) {
     const { reached = [] } = await surveyStorage(unit, hosts, managed);
     const disks = reached.map((mountPoint) => ({ mountPoint }));
@@ -132,4 +109,37 @@ function joinAdvice(
     ? shellCommand(add)
     : retype(["hb", "service", "add", "--vip", vip], kept, data);
   return `Add it to the group ${group.name}:\n    ${command}`;
+}
+
+/** Call it again after the survey, which gives a device the name that the file has. */
+export function requireUnusedDisks(
+  request: SetupCommandOptions,
+  config: ClusterConfig,
+  given: ParsedArgs,
+): void {
+  const { service, name, stack } = request;
+  const { members = [] } = config.groups.find((group) => group.name === name) ?? {};
+  for (const { device, directory } of stack?.disks ?? []) {
+    for (const owner of config.resources) {
+      const [point] = mountPointsOf([owner]);
+      if (point === undefined) continue;
+      const isOwn = members.includes(owner.id);
+      if (point === directory || owner.params["device"] === device) {
+        abortProcedure(
+          `The resource ${owner.id} already mounts ${
+            owner.params["device"] ?? "a disk"
+          } on ${point}. ` +
+            (service === null || isOwn
+              ? "Omit --disk, or change that resource with hb config edit"
+              : joinAdvice(request, false, owner, config, given)),
+        );
+      }
+      // The outer mount would cover the inner one, or take it along.
+      if (isWithin(point, directory) || (isWithin(directory, point) && !isOwn)) {
+        abortProcedure(
+          `${directory} overlaps ${point}, which ${owner.id} mounts; choose another directory`,
+        );
+      }
+    }
+  }
 }

@@ -23,7 +23,7 @@ import {
 import { findBackend, planBackend } from "./backend_add.ts";
 import { requestedResources } from "./choose_config.ts";
 import { discoverService } from "./discovery.ts";
-import { requireNoForeignDisk, withoutOwnedDisks } from "./disk_owners.ts";
+import { requireNoForeignDisk, requireUnusedDisks, withoutOwnedDisks } from "./disk_owners.ts";
 import { abortProcedure, parseConfigOrAbort, runAllOrAbort } from "../ssh/failure.ts";
 import { fitRequest } from "./fit_request.ts";
 import { deadtimeFor, generateServiceTables, membersOf, resourceNameOf } from "./first_config.ts";
@@ -152,6 +152,7 @@ async function planAddition(
   if (!isResumed) await requireNoForeignDisk(typed, cluster.config, hosts, given);
   const obstacles = new Obstacles();
   const surveyed = await surveyStack(typed, hosts, obstacles);
+  if (!isResumed) requireUnusedDisks(surveyed, cluster.config, given);
   const request = await obstacles.require(() => fitRequest(surveyed, hosts, earlier, io));
   if (isResumed && !isAdded(request)) requireOwnGroup(request, cluster);
   const { text, steps: fenceTests } = isResumed
