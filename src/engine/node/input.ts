@@ -99,8 +99,6 @@ export type EngineInput =
   | {
     readonly kind: "readinessVerified";
     readonly findings: readonly ResourceReadinessProblem[];
-    /** The units' paths that no oneshot service has created. */
-    readonly installed?: readonly string[];
     /** The host's new name, if it has changed. */
     readonly renamedTo?: string;
   }

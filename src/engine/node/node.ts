@@ -312,7 +312,7 @@ export class Node {
       case "readinessDue":
         return this.#parts.readiness.schedule();
       case "readinessVerified":
-        this.#parts.readiness.noteHost(input.renamedTo, input.installed);
+        this.#parts.readiness.noteHostName(input.renamedTo);
         return this.#emit(
           ...this.#parts.readiness.finish(input.findings, () => this.#excludedHere(now), now),
         );

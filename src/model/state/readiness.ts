@@ -25,8 +25,6 @@ export const STANDBY_READINESS_REPORT_SCHEMA = v.object({
   state: v.picklist(["starting", "outdated", "current"]),
   /** The host's new name, if it has changed. */
   renamedTo: v.optional(LENGTH_LIMITED_TEXT_SCHEMA),
-  /** The paths that a unit needs, and that its oneshot services have run without creating. */
-  installed: v.optional(v.array(LENGTH_LIMITED_TEXT_SCHEMA)),
   failed: REASONS,
   /**
    * Problems that do not prove that a start would fail, such as a missing file on shared storage

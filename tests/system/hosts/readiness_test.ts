@@ -107,22 +107,6 @@ hostScenario(
       ]
     ) await expectWith(harmless, /^CLUSTER OK/);
 
-    // The active node's run of the oneshot service shows whether that creates the file.
-    await n1.write("/etc/absent", "A=1\n");
-    await n1.shell("mkdir -p /etc/systemd/system/nginx.service.d; sleep 2");
-    await n1.write(DROP_IN, `[Service]\n${after("Requires", "secrets")}\n`);
-    for (
-      const [program, pattern] of [
-        ["true", /n2 would fail to start .* the environment file \/etc\/absent/],
-        ["touch /etc/absent", /^CLUSTER OK/],
-      ] as const
-    ) {
-      await n1.write("/etc/systemd/system/secrets.service", oneshot.replace("true", program));
-      await n1.shell("systemctl daemon-reload; systemctl start secrets; hb cleanup");
-      await expectWith(after("Requires", "secrets"), pattern);
-    }
-    await n1.shell(`rm ${DROP_IN}; systemctl daemon-reload`);
-
     await n1.shell(`hb set resource.web-service.preflight '["nginx", "-t"]'`);
     await n2.shell("cd /etc/nginx; cp nginx.conf new.conf; echo mistyped >>nginx.conf");
     const moved = "ExecStartPre=\nExecStart=\nExecStart=/usr/sbin/nginx -c /etc/nginx/new.conf";

@@ -22,14 +22,11 @@ const REQUIRED_PROGRAM = /^Exec\w+=\{ path=(?=.* ignore_errors=no )(.+?) ; /gm;
 export async function verifyAgentInstalled(
   agent: AgentRef,
   host: Host,
-  noteInstalled: (path: string) => void = () => {},
 ): Promise<StandbyReadinessProblem | null> {
   // Ask systemd instead of searching for unit files, because only systemd knows its generated and
   // masked units.
   const systemctl = agent.class === "systemd" ? host.commandPath("systemctl") : null;
-  if (systemctl !== null) {
-    return await verifyUnit(fullSystemdUnitName(agent.type), systemctl, host, noteInstalled);
-  }
+  if (systemctl !== null) return await verifyUnit(fullSystemdUnitName(agent.type), systemctl, host);
   const absent = explainMissingAgent(agent, host);
   const path = agentPath(agent, absent === null ? host : { ...host, fileExists: () => true });
   if (path === null) return null;
@@ -42,7 +39,6 @@ async function verifyUnit(
   unit: string,
   systemctl: string,
   host: Host,
-  noteInstalled: (path: string) => void,
 ): Promise<StandbyReadinessProblem | null> {
   const { output } = await runForParsing(
     (argv, keptBytes) => runHostUtility(argv, TIMEOUT, keptBytes),
@@ -75,7 +71,7 @@ async function verifyUnit(
     const problem = await verifyProgramInstalled(program, host);
     if (problem !== null) return problem;
   }
-  const missing = await findMissingSetting(unit, output, noteInstalled);
+  const missing = await findMissingSetting(unit, output);
   return missing?.kind === "file" ? { ...missing, path: await followLinks(missing.path) } : missing;
 }
 

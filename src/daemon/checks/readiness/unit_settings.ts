@@ -1,15 +1,11 @@
 /**
  * Verifies what systemd needs before it can run a unit's program: the user, the groups, the working
  * directory and the environment files.
- *
- * A oneshot service that runs first may create a missing path. Only a node that has run it can tell:
- * a path is *installed* if it exists there, and the service's last run has not written it.
  */
 import { isWithin } from "../../../base/mod.ts";
 import type { Millis } from "../../../model/mod.ts";
 import type { StandbyReadinessProblem } from "../../../engine/node/mod.ts";
 import { runHostUtility } from "../../../host/process/run_tool.ts";
-import { showUnitsWith, type UnitProperties } from "../../agent/show_units.ts";
 
 /** The directories that systemd creates at the start, below these roots. */
 const CREATED = {
@@ -36,7 +32,6 @@ const KEY_NOT_FOUND = 2;
 export async function findMissingSetting(
   unit: string,
   shown: string,
-  noteInstalled: (path: string) => void,
 ): Promise<StandbyReadinessProblem | null> {
   const valuesOf = (name: string): readonly string[] =>
     [...shown.matchAll(new RegExp(`^${name}=(.+)$`, "gm"))].map(([, value = ""]) => value);
@@ -77,22 +72,20 @@ export async function findMissingSetting(
       .flatMap((value) => /^([^*?[]+) \(ignore_errors=no\)$/.exec(value)?.[1] ?? [])
       .map((path) => ["environment file", path] as const),
   ];
-  const oneshots = paths.length === 0 ? [] : await findOneshots(unitsOf);
   for (const [noun, path] of paths) {
-    const found = await Deno.stat(path).catch((error: Error) => error);
-    if (!(found instanceof Error) && oneshots.length > 0) {
-      if (oneshots.every((one) => hasRunWithoutWriting(one, found))) noteInstalled(path);
-    }
-    if (!(found instanceof Deno.errors.NotFound)) continue;
+    if (!await isMissing(path)) continue;
     const reason = `the ${noun} ${path} of ${unit} does not exist`;
     const mayAppear = VOLATILE.some((root) => isWithin(path, root)) ||
-      await hasUnmountedParent(path, unitsOf("Requires"));
-    if (mayAppear) return { kind: "inconclusive", reason };
-    const willRun = oneshots.some((one) => one.get("ActiveState") !== "active");
-    return { kind: "file", path, reason, isData: true, ...willRun && { unlessInstalled: path } };
+      await hasUnmountedParent(path, unitsOf("Requires")) || await startsServiceFirst(unitsOf);
+    return mayAppear
+      ? { kind: "inconclusive", reason }
+      : { kind: "file", path, reason, isData: true };
   }
   return null;
 }
+
+const isMissing = (path: string): Promise<boolean> =>
+  Deno.stat(path).then(() => false, (error) => error instanceof Deno.errors.NotFound);
 
 /** systemd mounts the file systems that a unit requires, such as that of its working directory. */
 async function hasUnmountedParent(path: string, required: readonly string[]): Promise<boolean> {
@@ -107,38 +100,25 @@ async function hasUnmountedParent(path: string, required: readonly string[]): Pr
   );
 }
 
-const RUN_TIMES = ["InactiveExitTimestamp", "ActiveEnterTimestamp", "InactiveEnterTimestamp"];
-
-const showInUtc = showUnitsWith((argv, keptBytes) =>
-  runHostUtility(["env", "TZ=UTC", ...argv], TIMEOUT, keptBytes)
-);
-
 /**
- * The oneshot services that systemd runs first. A package's service that is only wanted does not
- * count: RHEL's httpd always wants httpd-init, which is inactive.
+ * True if systemd would first run a oneshot service, which may create the path. A package's service
+ * that is only wanted does not count: RHEL's httpd always wants httpd-init, which is inactive.
  */
-async function findOneshots(
+async function startsServiceFirst(
   unitsOf: (setting: string) => readonly string[],
-): Promise<readonly UnitProperties[]> {
+): Promise<boolean> {
   const required = [...unitsOf("Requires"), ...unitsOf("BindsTo")];
   const earlier = [...required, ...unitsOf("Wants")]
     .filter((name) => name.endsWith(".service") && unitsOf("After").includes(name));
-  const properties = ["Type", "LoadState", "ActiveState", "FragmentPath", ...RUN_TIMES];
-  const shown = await showInUtc(earlier, properties);
-  return [...shown.ok ? shown.value : []].filter(([name, unit]) =>
-    unit.get("Type") === "oneshot" && unit.get("LoadState") === "loaded" &&
-    (required.includes(name) || !/^(\/usr)?\/lib\//.test(unit.get("FragmentPath") ?? ""))
-  ).map(([, unit]) => unit);
-}
-
-/** systemctl prints whole seconds, and a file's clock can lag by a tick. */
-const PRECISION: Millis = 1000;
-
-function hasRunWithoutWriting(oneshot: UnitProperties, file: Deno.FileInfo): boolean {
-  const [began = 0, ...ends] = RUN_TIMES
-    .map((name) => Date.parse(oneshot.get(name)?.replace(/^\w+ /, "") ?? "") || 0);
-  const ended = Math.max(...ends);
-  const isDuringRun = (time: Date | null): boolean =>
-    Number(time) >= began - PRECISION && Number(time) <= ended + PRECISION;
-  return began > 0 && ended >= began && ![file.birthtime, file.mtime, file.ctime].some(isDuringRun);
+  for (const name of earlier) {
+    const { output } = await runHostUtility(
+      ["systemctl", "show", "--property=Type,LoadState,ActiveState,FragmentPath", "--", name],
+      TIMEOUT,
+    );
+    const willStart = /^Type=oneshot$/m.test(output) && /^LoadState=loaded$/m.test(output) &&
+      !/^ActiveState=active$/m.test(output);
+    const isPackaged = /^FragmentPath=(\/usr)?\/lib\//m.test(output);
+    if (willStart && (required.includes(name) || !isPackaged)) return true;
+  }
+  return false;
 }

@@ -79,23 +79,17 @@ export class StartPrerequisiteVerifier {
 
   /** Always answers, because the engine starts no other verification until then. */
   async verify(resources: readonly ResourceConfig[], isRequested = false): Promise<void> {
-    const installed = new Set<string>();
     const findings = await guard.runAsync(
       READINESS_CHECK,
-      () => this.#findProblems(resources, isRequested, (path) => installed.add(path)),
+      () => this.#findProblems(resources, isRequested),
     );
     if (this.#closed.signal.aborted) return;
-    this.turn({
-      kind: "readinessVerified",
-      findings: findings ?? unverifiedAfterBug(resources),
-      ...installed.size > 0 && { installed: [...installed] },
-    });
+    this.turn({ kind: "readinessVerified", findings: findings ?? unverifiedAfterBug(resources) });
   }
 
   async #findProblems(
     resources: readonly ResourceConfig[],
     isRequested: boolean,
-    noteInstalled: (path: string) => void,
   ): Promise<readonly ResourceReadinessProblem[]> {
     const runPreflight: PreflightRunner = async (resource, key, test) => {
       // hb cannot know the inputs of another command, so that always runs.
@@ -106,13 +100,7 @@ export class StartPrerequisiteVerifier {
       return await schedule.run(isRequested, { test, scan, deployment });
     };
     const [programs, disks] = await Promise.all([
-      verifyAgentsAndRunPreflights(
-        resources,
-        this.host(),
-        this.#closed.signal,
-        runPreflight,
-        noteInstalled,
-      ),
+      verifyAgentsAndRunPreflights(resources, this.host(), this.#closed.signal, runPreflight),
       this.#verifyStorage(resources),
       this.#observer.refresh(resources, isRequested),
     ]);

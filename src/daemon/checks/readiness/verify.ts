@@ -65,7 +65,6 @@ export async function verifyAgentsAndRunPreflights(
   host: Pick<HostFacts, "fileExists" | "commandPath">,
   signal: AbortSignal,
   runPreflight: PreflightRunner = (_resource, _key, test) => test(),
-  noteInstalled?: (path: string) => void,
 ): Promise<readonly ResourceReadinessProblem[]> {
   const results = new Map<string, StandbyReadinessProblem | null>();
   const once = async (
@@ -86,10 +85,7 @@ export async function verifyAgentsAndRunPreflights(
   const findings: ResourceReadinessProblem[] = [];
   for (const resource of resources) {
     const { id, agent, preflight, overlap } = resource;
-    let problem = await once(
-      formatAgentRef(agent),
-      () => verifyAgentInstalled(agent, host, noteInstalled),
-    );
+    let problem = await once(formatAgentRef(agent), () => verifyAgentInstalled(agent, host));
     const drbd = drbdResourceOf(resource);
     if (drbd !== null) problem ??= await once(JSON.stringify(drbd), () => verifyDrbdTools(drbd));
     if (problem === null && preflight !== undefined) {

@@ -25,14 +25,8 @@ import {
 export type StandbyReadinessProblem =
   & { readonly reason: string }
   & (
-    | {
-      readonly kind: "file";
-      readonly path: string;
-      /** The file is no program, so any earlier resource may create it. */
-      readonly isData?: true;
-      /** A oneshot service may create it, unless a peer reports this path as installed. */
-      readonly unlessInstalled?: string;
-    }
+    /** `isData` marks a file that is no program, which any earlier resource may create. */
+    | { readonly kind: "file"; readonly path: string; readonly isData?: true }
     | { readonly kind: "interface" | "device" | "account" | "preflight" | "inconclusive" }
     /** The preflight has timed out. `timeouts.ts` decides whether that is a failure. */
     | { readonly kind: "timeout" }
@@ -73,13 +67,11 @@ interface Provider {
  * problem is `inconclusive` if a stopped resource could explain it, such as an unmounted file
  * system, or if the check itself was inconclusive. Every other problem is `failed`.
  * @param active the resources that ran on this node during the whole check.
- * @param installed the paths that no oneshot service has created on the peers.
  */
 export function splitFailedAndInconclusiveChecks(
   findings: readonly ResourceReadinessProblem[],
   config: ClusterConfig,
   active: ReadonlySet<ResourceId>,
-  installed: readonly string[] = [],
 ): Pick<StandbyReadinessReport, "failed" | "inconclusive"> {
   const failed: Record<ResourceId, string> = {};
   const inconclusive: Record<ResourceId, string> = {};
@@ -94,10 +86,7 @@ export function splitFailedAndInconclusiveChecks(
     const absent = provider ??
       (mayBeCreated ? unknownPredecessorOf(finding.resource, config, active) : undefined);
     const prefix = absent === undefined ? "" : `${absent} is not active on that node, and `;
-    const isInDoubt = finding.kind === "file"
-      ? finding.unlessInstalled !== undefined && !installed.includes(finding.unlessInstalled)
-      : finding.kind === "inconclusive";
-    const list = absent !== undefined || isInDoubt ? inconclusive : failed;
+    const list = absent !== undefined || finding.kind === "inconclusive" ? inconclusive : failed;
     list[finding.resource] = truncateWithEllipsis(prefix + finding.reason, limit);
   }
   return { failed, inconclusive };

@@ -63,7 +63,6 @@ interface Verification extends Requests {
  * interface could produce an event for each of a thousand virtual IPs.
  */
 const EVENTS_PER_RESULT = 10;
-const MAX_INSTALLED = 32;
 
 export class ResourceReadinessTracker {
   /**
@@ -224,10 +223,9 @@ export class ResourceReadinessTracker {
     if (run === null || run.config !== this.#config) return [];
     const { config } = run;
     const active = run.active.intersection(this.#active(config, now));
-    const installed = this.membership.onlinePeers.flatMap((name) => this.of(name)?.installed ?? []);
     const result = this.guard.run(
       READINESS_CHECK,
-      () => splitFailedAndInconclusiveChecks(findings, config, active, installed),
+      () => splitFailedAndInconclusiveChecks(findings, config, active),
     ) ?? {
       failed: {},
       inconclusive: Object.fromEntries(
@@ -244,9 +242,8 @@ export class ResourceReadinessTracker {
     return this.#publish(excluded);
   }
 
-  noteHost(renamedTo: string | undefined, paths: readonly string[] | undefined): void {
-    const installed = paths?.filter((path) => path.length <= REASON_LIMIT).slice(0, MAX_INSTALLED);
-    this.#update({ renamedTo, installed });
+  noteHostName(renamedTo: string | undefined): void {
+    this.#update({ renamedTo });
   }
 
   /** Records the reason for each resource whose port is occupied, between two verifications. */

@@ -111,24 +111,6 @@ Deno.test("a running service hides unknown readiness, unless its preflight has n
   }
 });
 
-Deno.test("a oneshot service excuses a missing file, unless it has not created the peer's", () => {
-  for (const [installed, code] of [["/etc/other", 0], ["/etc/env", 1]] as const) {
-    const rig = Rig.settled({ nodes: 2, ...WEB });
-    rig.readiness.duration = 60_000;
-    rig.sendInput(n1, { kind: "readinessDue" });
-    rig.sendInput(n1, { kind: "readinessVerified", findings: [], installed: [installed] });
-    rig.run(500);
-    const file = { kind: "file", path: "/etc/env", unlessInstalled: "/etc/env" } as const;
-    rig.sendInput(n2, { kind: "readinessDue" });
-    rig.sendInput(n2, {
-      kind: "readinessVerified",
-      findings: [{ ...file, resource: asResourceId("nginx"), reason: "/etc/env does not exist" }],
-    });
-    rig.run(500);
-    assertEquals(nagiosResultOf(status(rig)).code, code);
-  }
-});
-
 const TIMED_OUT = `${NO_PREFLIGHT_RESULT}nginx ${PREFLIGHT_TIMED_OUT}`;
 
 Deno.test("a test that could not finish is a warning, unless it needs the shared disk", () => {
