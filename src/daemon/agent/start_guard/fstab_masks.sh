@@ -8,11 +8,13 @@ REFUSED=$(for unit; do
 done) awk '
   $1 !~ /^#/ && $2 ~ /^\/./ {
     where[NR] = $2
-    words[NR] = "," $1 "," $2 "," $4 ","
+    words[NR] = "," $1 "," $2 ","
+    for (at = split($4, options, ","); at > 0; at--) {
+      if (sub(/^x-systemd\.requires(-mounts-for)?=/, "", options[at])) words[NR] = words[NR] options[at] ","
+    }
     gsub(/\\040/, " ", where[NR])
     gsub(/\\040/, " ", words[NR])
     sub(/\/+$/, "", where[NR])
-    gsub(/=/, ",", words[NR])
   }
   END {
     count = split(ENVIRON["REFUSED"], refused, "\n")
