@@ -110,12 +110,13 @@ Deno.test("a target's members are the units that only it starts", async () => {
     "nginx.service": { Wants: "php.service" },
     "app.target": {
       Wants: "web.service jobs.target chronyd.service docker.service php.service nginx.service " +
-        "time-sync.target srv.mount absent.service hb-guard-app.target.service",
+        "time-sync.target rpc-statd.service srv.mount absent.service hb-guard-app.target.service",
       Requires: "db.service",
     },
     "web.service": { Requires: "db.service", Wants: "helper.service" },
     "jobs.target": { Wants: "mail.timer" },
     "time-sync.target": { FragmentPath: "/usr/lib/systemd/system/time-sync.target" },
+    "rpc-statd.service": { FragmentPath: "/lib/systemd/system/x", UnitFileState: "static" },
     "absent.service": { LoadState: "not-found" },
   };
   const show: ShowUnits = (names, properties) =>
@@ -206,6 +207,9 @@ Deno.test("the generator masks the entries of fstab that need a guarded mount", 
 /dev/sdc /srv/my\\040data/wal xfs defaults
 /dev/sdd /byname xfs x-systemd.requires=srv-my\\x20data.mount
 /dev/sde /srv/my\\040data2 xfs defaults
+/dev/sdf /later xfs defaults,x-systemd.after=/var/www
+/dev/sdg /volume btrfs subvol=/var/www/old
+/dev/sdh /bypath xfs defaults,x-systemd.requires-mounts-for=/var/www/x
 server:/srv/my\\040data /share nfs defaults
 #/var/www /old none bind
 /dev/sda / xfs defaults
@@ -218,6 +222,7 @@ server:/srv/my\\040data /share nfs defaults
     const masks = [...Deno.readDirSync(`${root}/local-fs.target.requires`)].map(({ name }) => name);
     assertEquals(masks.toSorted(), [
       "byname.mount",
+      "bypath.mount",
       "logs.mount",
       "srv-my\\x20data-wal.automount",
       "srv-my\\x20data-wal.mount",

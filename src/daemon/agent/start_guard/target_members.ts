@@ -3,7 +3,8 @@
  * `PartOf=`, so a move would leave it running. hb adds that setting, which makes each member a part.
  *
  * A target also wants units of the host, such as chronyd. A unit that the boot or another resource
- * starts is therefore no member, and neither is a package's target, such as network-online.target.
+ * starts is therefore no member. Neither is a package's unit that the host starts on demand, such as
+ * network-online.target or rpc-statd.
  */
 import { ok, type Result } from "../../../base/mod.ts";
 import { unitListOf } from "../../../engine/executor/mod.ts";
@@ -14,7 +15,14 @@ import { GUARD_PREFIX } from "./paths.ts";
 export type TargetMembers = ReadonlyMap<string, readonly string[]>;
 
 const NEEDS: readonly string[] = ["Wants", "Requires", "BindsTo"];
-const PROPERTIES: readonly string[] = ["Id", "LoadState", "FragmentPath", "Triggers", ...NEEDS];
+const PROPERTIES: readonly string[] = [
+  "Id",
+  "LoadState",
+  "FragmentPath",
+  "UnitFileState",
+  "Triggers",
+  ...NEEDS,
+];
 
 /** @param others the units of the resources that have no guard. */
 export async function findTargetMembers(
@@ -55,8 +63,9 @@ export async function findTargetMembers(
 }
 
 /** A mount stops as the target's disk. */
-const mayBeMember = (name: string, unit: UnitProperties | undefined): boolean =>
-  unit?.get("LoadState") === "loaded" &&
-  (name.endsWith(".target")
-    ? !/^(\/usr)?\/lib\//.test(unit.get("FragmentPath") ?? "")
-    : /\.(service|socket|timer|path)$/.test(name));
+function mayBeMember(name: string, unit: UnitProperties | undefined): boolean {
+  const isPackaged = /^(\/usr)?\/lib\//.test(unit?.get("FragmentPath") ?? "");
+  const startsOnDemand = name.endsWith(".target") || unit?.get("UnitFileState") === "static";
+  return unit?.get("LoadState") === "loaded" && !(isPackaged && startsOnDemand) &&
+    /\.(service|socket|timer|path|target)$/.test(name);
+}
