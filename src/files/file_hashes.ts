@@ -31,10 +31,11 @@ interface HashOptions {
 }
 
 const MIB = 1024 * 1024;
-/** A larger file is *large*. It gets the room that the others leave. */
+/** A larger file is *large*. */
 const MAX_SMALL_BYTES = 4 * MIB;
 const MAX_TOTAL_BYTES = 1024 * MIB;
-const TOO_LARGE = `the files exceed ${MAX_TOTAL_BYTES / MIB} MiB`;
+/** More could outlast the scan on a busy host, and then no file would be compared. */
+const MAX_LARGE_BYTES = 256 * MIB;
 const PRINT_STATE = ["stat", "-L", "-c", "%d %i %s %y %z"] as const;
 
 /**
@@ -54,8 +55,12 @@ export async function hashFiles(
   const files = entries.filter(({ type }) => type === "f");
   const large = files.filter(({ size }) => size > MAX_SMALL_BYTES);
   const smallSize = ({ size }: Entry): number => size > MAX_SMALL_BYTES ? 0 : size;
-  let room = files.reduce((left, file) => left - smallSize(file), MAX_TOTAL_BYTES);
-  if (room < 0) return refuse(TOO_LARGE + largestAmong(entries, smallSize));
+  if (files.reduce((sum, file) => sum + smallSize(file), 0) > MAX_TOTAL_BYTES) {
+    return refuse(
+      `the files exceed ${MAX_TOTAL_BYTES / MIB} MiB${largestAmong(entries, smallSize)}`,
+    );
+  }
+  let room = MAX_LARGE_BYTES;
   // The order must be the same on every node.
   large.sort((one, other) => one.size - other.size || (one.path < other.path ? -1 : 1));
   const fitting = large.filter(({ size }) => (room -= size) >= 0);
@@ -78,7 +83,10 @@ export async function hashFiles(
     hashes,
     large: new Map(fitting.map(({ path }, at) => [states.value[at]!, hashes.get(path)!])),
     limit: entries.map(limitOf).find((limit) => limit !== null) ??
-      (unread[0] && `${TOO_LARGE}, so only the size of ${unread[0].path} is compared`) ??
+      (unread[0] &&
+        `the large files exceed ${MAX_LARGE_BYTES / MIB} MiB, so only the size of ${
+          unread[0].path
+        } is compared`) ??
       (refusedLink &&
         `${refusedLink} leads through a user's link to private files of another owner`),
     hasRefusedLink: refusedLink !== null,

@@ -146,7 +146,7 @@ Deno.test("each limit on the compared files is reported", async () => {
   assertMatch(`${hashes?.["big"]}, ${hashes?.["large"]}`, /^1099511627776 bytes, \w{64}$/);
   assertEquals(
     gaps,
-    "all files of web: the files exceed 1024 MiB, so only the size of /etc/big is compared",
+    "all files of web: the large files exceed 256 MiB, so only the size of /etc/big is compared",
   );
   assertMatch((await hashed("mkdir -p 1/2/3/4/5/6/7/8/9")).gaps, /7\/8 is 8 levels deep/);
   assertMatch((await hashed("touch 'a\nb'")).gaps, /unprintable name/);
