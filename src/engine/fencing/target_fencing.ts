@@ -66,6 +66,8 @@ export class NodeFencingProcedure {
   #problem: string | null = null;
   /** The time by which the target's watchdog must have reset it. */
   #resetAt: Instant = NEVER;
+  /** The devices that have cut the power in a round that then failed. */
+  readonly #switchedOff = new Set<string>();
   readonly #results: ConfirmedFenceResult[] = [];
   readonly #events: Event[] = [];
 
@@ -150,7 +152,9 @@ export class NodeFencingProcedure {
   /** Continues the current fencing attempt with the result of a fence device call. */
   take({ call, problem, wasOff }: DispatchedFenceCallResult): void {
     if (this.#round === null) return;
-    if (wasOff) this.#round = withoutPowerOn(this.#round);
+    const { device, action } = call.order;
+    if (wasOff && !this.#switchedOff.has(device)) this.#round = withoutPowerOn(this.#round);
+    else if (action === "off" && problem === null) this.#switchedOff.add(device);
     this.#setRound(
       problem === null
         ? advanceFenceRoundOnSuccess(this.#round, call.by)
@@ -163,6 +167,7 @@ export class NodeFencingProcedure {
     this.#round = round;
     if (before?.passed === true || !round.passed) return;
     this.#problem = null;
+    this.#switchedOff.clear();
     const { target } = this;
     const { generation, devices, by, levels, level } = round;
     const isStorageOnly = levels[level]?.proving.every(({ device }) => device.unfencing);

@@ -483,3 +483,18 @@ Deno.test("an edit that keeps the machine keeps the finding that it is the wrong
   assertEquals(edit({ targets: { ...devices[0]!.targets, [n2]: "new-machine" } }), "unknown");
   assert(cluster.run(70_000).results.length > 0);
 });
+
+Deno.test("an outlet that an earlier round has switched off is powered on too", () => {
+  const off = new Set<unknown>();
+  const cluster = new FencingSimulation([pdu1, pdu2], ({ device, action }) => {
+    if (action === "status") return isOff();
+    if (action !== "off") return done();
+    if (device === pdu2 && cluster.now < 10_000) return fails("unreachable");
+    return off.has(device) ? isOff() : (off.add(device), done());
+  });
+  cluster.needs = [need(n2)];
+  while (cluster.results.length === 0) cluster.run(1000);
+  cluster.needs = [];
+  const ons = cluster.run(5000).calls.filter((call) => call.includes(" on "));
+  assertEquals(ons, ["n1: pdu1 on n2", "n1: pdu2 on n2"]);
+});
