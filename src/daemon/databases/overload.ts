@@ -10,8 +10,10 @@ import type { Millis } from "../../model/mod.ts";
 
 /** With fewer runnable tasks for each processor, hb's own query does not time out. */
 const OVERLOAD = 20;
+/** A primary whose clients all hang still sends keepalives to its one or two replicas. */
+const MIN_CONNECTIONS = 3;
 
-/** True if the host is overloaded, and the server has sent data on a connection within `period`. */
+/** True if the host is overloaded, and the server has sent data to its clients within `period`. */
 export function servesUnderOverload(
   port: number,
   period: Millis,
@@ -21,5 +23,6 @@ export function servesUnderOverload(
   if (!(runnable >= OVERLOAD * navigator.hardwareConcurrency)) return false;
   const sockets = listTcpSockets([port], SOCKET_SAMPLE);
   return sockets.ok &&
-    sockets.value.some(({ written, sentAgo }) => written > 0 && sentAgo < period);
+    sockets.value.filter(({ written, sentAgo }) => written > 0 && sentAgo < period).length >=
+      MIN_CONNECTIONS;
 }

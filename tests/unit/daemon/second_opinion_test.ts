@@ -92,6 +92,12 @@ Deno.test("overload needs both runnable tasks and recent data from the server", 
   await client.write(new Uint8Array(1));
   assertEquals(servesUnderOverload(port, TIMEOUT, runnable), false);
   await served.write(new Uint8Array(1));
+  assertEquals(servesUnderOverload(port, TIMEOUT, runnable), false, "that may be a replica");
+  using others = new DisposableStack();
+  for (let count = 0; count < 2; count++) {
+    others.use(await Deno.connect({ hostname: "127.0.0.1", port }));
+    await others.use(await listener.accept()).write(new Uint8Array(1));
+  }
   assertEquals(servesUnderOverload(port, TIMEOUT, runnable), true);
   assertEquals(servesUnderOverload(port, TIMEOUT, blocked), false);
   await sleep(200);
