@@ -131,6 +131,9 @@ Deno.test("a target's members are the units that only it starts", async () => {
     "mail.timer": ["jobs.target"],
     "web.service": ["app.target"],
   });
+  units["app.target"]!["FragmentPath"] = "/usr/lib/systemd/system/app.target";
+  const packaged = await findTargetMembers(["app.target"], [], show);
+  assert(packaged.ok && packaged.value.has("rpc-statd.service"), "it may be the package's worker");
   const resources = guarded(configOf(table("app", "systemd:app.target")));
   const found = await findGuardedUnits(resources, [], show, [], members.value);
   assert(found.ok);

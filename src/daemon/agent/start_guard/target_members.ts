@@ -53,7 +53,7 @@ export async function findTargetMembers(
     const parents = new Set([target]);
     for (const parent of parents) {
       for (const name of startedBy(parent).map(idOf).toSorted()) {
-        if (foreign.has(name) || !mayBeMember(name, shown.get(name))) continue;
+        if (foreign.has(name) || !mayBeMember(name, shown.get(name), shown.get(parent))) continue;
         members.set(name, [...members.get(name) ?? [], parent]);
         if (name.endsWith(".target")) parents.add(name);
       }
@@ -63,9 +63,13 @@ export async function findTargetMembers(
 }
 
 /** A mount stops as the target's disk. */
-function mayBeMember(name: string, unit: UnitProperties | undefined): boolean {
-  const isPackaged = /^(\/usr)?\/lib\//.test(unit?.get("FragmentPath") ?? "");
-  const startsOnDemand = name.endsWith(".target") || unit?.get("UnitFileState") === "static";
-  return unit?.get("LoadState") === "loaded" && !(isPackaged && startsOnDemand) &&
+function mayBeMember(name: string, unit?: UnitProperties, parent?: UnitProperties): boolean {
+  // A package's target has static workers of its own.
+  const startsOnDemand = name.endsWith(".target") ||
+    (unit?.get("UnitFileState") === "static" && !isPackaged(parent));
+  return unit?.get("LoadState") === "loaded" && !(isPackaged(unit) && startsOnDemand) &&
     /\.(service|socket|timer|path|target)$/.test(name);
 }
+
+const isPackaged = (unit?: UnitProperties): boolean =>
+  /^(\/usr)?\/lib\//.test(unit?.get("FragmentPath") ?? "");
