@@ -10,13 +10,12 @@ type Params = Readonly<Record<string, string>>;
 /** The agents strip a script's trailing white space. */
 const PREFIX = 'export IPMITOOL_PASSWORD="$(eval "$0" | sed "s/[[:space:]]*$//")"; exec "$@" -E';
 
-/** Returns the agent's parameters and environment. A device that really uses sudo is unchanged. */
+/** Returns the agent's parameters and environment. sudo or a wrapper could drop the latter. */
 export function hideIpmiPassword(params: Params): { params: Params; env: Params } {
   const { password, passwd, password_script, passwd_script, ...others } = params;
   const [text, script] = [password ?? passwd, password_script ?? passwd_script];
-  if ((script ?? text) === undefined || Object.keys(others).some((key) => key.includes("sudo"))) {
-    return { params, env: {} };
-  }
+  const isWrapped = Object.keys(others).some((key) => /sudo|ipmitool.path/.test(key));
+  if ((script ?? text) === undefined || isWrapped) return { params, env: {} };
   const prefix = shellCommand(["/bin/sh", "-c", PREFIX, script ?? "printenv HB_PASSWORD"]);
   return {
     params: { ...others, use_sudo: "1", sudo_path: prefix },

@@ -43,6 +43,8 @@ Deno.test("an IPMI password reaches the controller, but not ipmitool's arguments
     await using _ = process;
     const tool = `#!/bin/sh\nprintf '%s\\n' "$*" >>${dir}/arguments; exec ipmitool "$@"`;
     await Deno.writeTextFile(`${dir}/tool`, tool, { mode: 0o755 });
+    const agent = `#!/bin/sh\n{ cat; echo ipmitool_path=${dir}/tool; } | /usr/sbin/fence_ipmilan`;
+    await Deno.writeTextFile(`${dir}/bin/fence_ipmilan`, agent, { mode: 0o755 });
     await Deno.writeTextFile(`${dir}/it's secret`, `${PASSWORD} \r\n`);
     const status = async (login: Record<string, string>) => {
       const device = fenceDeviceFor(
@@ -53,7 +55,6 @@ Deno.test("an IPMI password reaches the controller, but not ipmitool's arguments
           username: "admin",
           lanplus: "1",
           cipher: "3",
-          ipmitool_path: `${dir}/tool`,
           ...login,
         },
       );
