@@ -145,7 +145,7 @@ Deno.test("a command waits for a node that has booted and still probes", async (
   rig.host(n2).duration = () => SLOW;
   rig.start(n2);
   rig.during(500);
-  assertMatch(await hb(rig, n1, "standby"), /^\[0\].*Waiting/s);
+  assertMatch(await hb(rig, n1, "standby"), /^\[0\].*Command postponed: /s);
   assertEquals(rig.actions.slice(0, 2), ["start db n2", "demote db n1"]);
   assertEquals(primaries(rig), [n2]);
 });
@@ -178,7 +178,9 @@ const STANDBYS = [
 
 /** Asserts that the command succeeds with the daemon's warning, and that the database stops. */
 async function assertShutsDown(rig: ServiceRig, line: string): Promise<void> {
-  const output = await hb(rig, n1, line);
+  // Only Pacemaker's commands take the last service down without --force.
+  if (line.startsWith("standby")) await assertRefused(rig, line, /would stop.*--force/);
+  const output = await hb(rig, n1, line.startsWith("standby") ? `${line} --force` : line);
   assertMatch(output, /^\[0\]/);
   const warning = rig.effects(n1, "reply").findLast((one) => one.warning)?.warning;
   assert(warning && output.includes(warning), output);
