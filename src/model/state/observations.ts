@@ -99,6 +99,14 @@ const DEFAULT_ROUTE = v.object({
 /** The host's own default route for a virtual IP's clients. */
 export interface DefaultRoute extends Infer<typeof DEFAULT_ROUTE> {}
 
+const PAGE_ANSWER = v.object({
+  resource: brandedNameSchema<ResourceId>(),
+  /** Null if the page works. */
+  failure: v.nullable(LENGTH_LIMITED_TEXT_SCHEMA),
+});
+/** The answer of the page that an address's check names, once it is no longer new. */
+export interface PageAnswer extends Infer<typeof PAGE_ANSWER> {}
+
 export const OBSERVATIONS_SCHEMA = v.object({
   ports: v.array(SERVICE_PORT),
   /** A port is omitted if its state is unknown. */
@@ -118,6 +126,8 @@ export const OBSERVATIONS_SCHEMA = v.object({
   /** Absent if empty. */
   widePrefixes: v.optional(v.array(WIDE_PREFIX)),
   /** Absent if empty. */
+  pages: v.optional(v.array(PAGE_ANSWER)),
+  /** The answers that are not in `pages`. Absent if empty. */
   sites: v.optional(v.array(SITE_ANSWERS_SCHEMA)),
   /** A route is omitted if it may come and go with the address. Absent if empty. */
   routes: v.optional(v.array(DEFAULT_ROUTE)),

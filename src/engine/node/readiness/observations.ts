@@ -41,7 +41,7 @@ import {
 } from "./host_facts.ts";
 import { type Generations, JoinScans } from "./join_scans.ts";
 import { explainOccupiedPort, isWildcard, portsInUse, zoneThatCloses } from "./ports.ts";
-import { comparableAmong, interestIn, withoutCheckedPage } from "./sites.ts";
+import { comparableAmong, interestIn, packAnswers, withoutCheckedPage } from "./sites.ts";
 
 const MAX_PORTS = 64;
 const MAX_GAPS = 8;
@@ -286,7 +286,7 @@ export class ObservationTracker {
         { scannedAfter: this.#joinScans.before(this.#host.scanRequest ?? 0) },
       ...widePrefixes.length > 0 && { widePrefixes: widePrefixes.slice(0, MAX_GAPS) },
       ...absentPaths.length > 0 && { absentPaths },
-      ...sites.length > 0 && { sites },
+      ...packAnswers(sites),
       ...routes.length > 0 && { routes },
       ...disks && { disks },
       missing: needed.map(({ message }) => message),

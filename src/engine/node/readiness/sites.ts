@@ -13,12 +13,14 @@ import {
   type ClusterConfig,
   colocatedUnits,
   companionsOf,
+  FAILS,
   isIpAddressAgent,
   isStartedAndNotStopping,
   isWorseAnswer,
   type NodeName,
   type NodeReport,
   type Observations,
+  type PageAnswer,
   type ResourceConfig,
   type ResourceId,
   type ResourceReport,
@@ -105,6 +107,25 @@ export function withoutCheckedPage(list: SiteAnswers, resources: Resources): Sit
   return { ...list, answers: answer.worked ? [[CHECKED_PAGE, { isNew: true, worked: true }]] : [] };
 }
 
+/** A reader takes each entry of `pages` as proven, so a page's new answer stays in `sites`. */
+export function packAnswers(lists: readonly SiteAnswers[]): Pick<Observations, "pages" | "sites"> {
+  const pages: PageAnswer[] = [];
+  const sites: SiteAnswers[] = [];
+  for (const list of lists) {
+    const [site, answer] = list.answers[0] ?? [];
+    if (site !== CHECKED_PAGE || !answer || answer.isNew) sites.push(list);
+    else pages.push({ resource: list.resource, failure: answer.text ?? null });
+  }
+  return { ...pages.length > 0 && { pages }, ...sites.length > 0 && { sites } };
+}
+
+const unpackAnswers = ({ pages = [], sites = [] }: Observations): readonly SiteAnswers[] => [
+  ...pages.map(({ resource, failure: text }): SiteAnswers => (
+    { resource, answers: [[CHECKED_PAGE, text === null ? {} : { fault: FAILS, text }]] }
+  )),
+  ...sites,
+];
+
 type Answers = ReadonlyMap<string, SiteAnswer | null>;
 
 const INDEXES = new WeakMap<Observations, ReadonlyMap<ResourceId, Answers>>();
@@ -113,7 +134,7 @@ const answersOf = (resource: ResourceId, node: Observations): Answers =>
   getOrInsertComputed(
     INDEXES,
     node,
-    () => new Map(node.sites?.map((one) => [one.resource, new Map(one.answers)])),
+    () => new Map(unpackAnswers(node).map((one) => [one.resource, new Map(one.answers)])),
   ).get(resource) ?? new Map();
 
 export function interestIn(
@@ -148,7 +169,7 @@ export const findFailingSites = (
   own: Observations,
   all: ReadonlyMap<NodeName, Observations>,
 ): readonly FailingSite[] =>
-  (own.sites ?? []).flatMap((list): FailingSite | [] => {
+  unpackAnswers(own).flatMap((list): FailingSite | [] => {
     const peers = [...all].map(([name, peer]) => [name, answersOf(list.resource, peer)] as const);
     const worse = list.answers.flatMap(([site, answer]) => {
       if (answer?.text === undefined) return [];

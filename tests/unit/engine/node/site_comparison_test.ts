@@ -5,9 +5,12 @@ import { NOTHING_OBSERVED } from "../../../../src/engine/node/mod.ts";
 import {
   asResourceId,
   type NodeName,
+  type Observations,
   type SiteAnswer,
   type SiteAnswers,
 } from "../../../../src/model/mod.ts";
+import { MessageSniffer } from "../../../sim/cluster/message_sniffer.ts";
+import { TEST_KEYS } from "../../../sim/cluster/cluster.ts";
 import { hb } from "../../cli/simulated_cluster.ts";
 import { n1, n2 } from "./service_rig.ts";
 import { SitesRig, USES_NGINX } from "./sites_rig.ts";
@@ -103,6 +106,33 @@ Deno.test("a page that keeps failing only on the standby refuses only its own si
   pair.answers = () => ({});
   assertMatch((await pair.run(6)).at(-1)!, /^CLUSTER OK/);
   assertMatch(await hb(rig, n1, "move blog n2"), /^\[0\]/);
+});
+
+Deno.test("a page's repeated answer travels in the form that 0.10.0 sends and reads", async () => {
+  const pair = new Pair();
+  const [sent, sniffer] = [new Map<NodeName, Observations>(), new MessageSniffer(TEST_KEYS)];
+  pair.rig.onEffect = (node, effect) => {
+    const message = effect.kind === "send" ? sniffer.read(effect.datagram)?.message : undefined;
+    const observations = message?.kind === "report" && message.report.observations;
+    if (observations) sent.set(node, observations);
+  };
+  await pair.run(10);
+  pair.answers = on(n2, BROKEN);
+  await pair.sweep();
+  // That release takes every entry as proven.
+  assertEquals([sent.get(n2)?.pages, sent.get(n2)?.sites?.length], [undefined, 1]);
+  await pair.run(15);
+  assertEquals(
+    [sent.get(n1)?.pages, sent.get(n2)?.pages],
+    [
+      [{ resource: asResourceId("vip2"), failure: null }],
+      [{ resource: asResourceId("vip2"), failure: BROKEN.text }],
+    ],
+  );
+  // The warning and the refusal therefore need no other field.
+  assertEquals([sent.get(n1)?.sites, sent.get(n2)?.sites], [undefined, undefined]);
+  assertMatch(pair.rig.nagios(), /^CLUSTER WARN.*vip2 answers worse on n2/);
+  assertMatch(await hb(pair.rig, n1, "standby"), /^\[1\].*502/);
 });
 
 Deno.test("a site that nobody declared warns on either node, and moves no address", async () => {
