@@ -29,19 +29,33 @@ export async function findWorkingSites(
   return working;
 }
 
-/** Describes the first site that keeps failing. */
-export async function findBrokenSite(
+interface Retest {
+  /** Describes the first site that keeps failing. */
+  readonly broken: string | null;
+  /** Describes each site that now denies hb's request. */
+  readonly denied: readonly string[];
+}
+
+/**
+ * A denial is no failure, because a rollback would reopen a site that the administrator has closed.
+ * An empty or unreadable document root answers alike, and no request tells the two apart: a rule
+ * may cover only the home page, or only the directory listing.
+ */
+export async function retestSites(
   sites: readonly Site[],
   io: Pick<CliIo, "pause">,
-): Promise<string | null> {
+): Promise<Retest> {
+  const denied: string[] = [];
   for (const site of sites) {
-    let { answer } = await requestSiteLazily(site);
+    let { answer, isDenied } = await requestSiteLazily(site);
     for (const pause of PAUSES) {
-      if (!answer?.fault) break;
+      if (!answer?.fault || isDenied) break;
       await io.pause(pause);
-      ({ answer } = await requestSiteLazily(site));
+      ({ answer, isDenied } = await requestSiteLazily(site));
     }
-    if (answer?.fault) return answer.text ?? site.name;
+    const text = answer?.text ?? site.name;
+    if (isDenied) denied.push(text);
+    else if (answer?.fault) return { broken: text, denied };
   }
-  return null;
+  return { broken: null, denied };
 }

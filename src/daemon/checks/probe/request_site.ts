@@ -22,19 +22,23 @@ const SLOW: Millis = TIMEOUT / 4;
 const MAX_TEXT = 200;
 /** A login and a retired site are deliberate. */
 const WORKING = [...Array.from({ length: 200 }, (_, at) => 200 + at), 401, 410];
+/** nginx answers 400 to a client without the required certificate. */
+const DENIAL = /^(HTTP status 40[03]|DNS response REFUSED)$/;
 
 export interface SiteResponse {
   /** Null if the request proves nothing. */
   readonly answer: SiteAnswer | null;
   /** The server may be limiting the rate of hb's requests. */
   readonly isLimited?: boolean;
+  /** The fault may be an access rule that excludes hb, and not the site's clients. */
+  readonly isDenied?: boolean;
 }
 
 export async function requestSite(site: Site): Promise<SiteResponse> {
   const { scheme, name, address, port } = site;
   // Another node would answer.
   if (!isLocalAddress(address)) return { answer: null };
-  if (scheme === "dns") return { answer: await requestZone(site) };
+  if (scheme === "dns") return await requestZone(site);
   const start = bootNow();
   const result = await runHealthCheckOnce({
     http: `${scheme}://${address.includes(":") ? `[${address}]` : address}:${port}/`,
@@ -52,23 +56,26 @@ export function responseFrom(result: HealthCheckResult, what: string, fault: num
   if (result.verdict === "passed") {
     return result.isLimited ? { answer: null, isLimited: true } : { answer: {} };
   }
-  return { answer: { fault, text: textOf(what, result.detail) }, isLimited: result.isTemporary };
+  return { ...failureOf(what, result.detail, fault), isLimited: result.isTemporary };
 }
+
+const failureOf = (what: string, detail: string, fault: number): SiteResponse => (
+  { answer: { fault, text: textOf(what, detail) }, isDenied: DENIAL.test(detail) }
+);
 
 const textOf = (what: string, detail: string): string =>
   truncateWithEllipsis(`${what} returns: ${detail}`, MAX_TEXT);
 
-async function requestZone(site: Site): Promise<SiteAnswer | null> {
+async function requestZone(site: Site): Promise<SiteResponse> {
   const { name, address: host, port, hasSerial } = site;
   const response = await exchangeDns({ host, port }, Array(3).fill(soaOf(name)), TIMEOUT, {})
     .catch(() => undefined);
-  if (response === undefined) return null;
-  const failure = (detail: string): SiteAnswer => (
-    { fault: FAILS, text: textOf(describeSite(site), detail) }
-  );
+  if (response === undefined) return { answer: null };
+  const failure = (detail: string): SiteResponse => failureOf(describeSite(site), detail, FAILS);
   if (response === null) return failure("no DNS response");
   if (response.code !== "NOERROR") return failure(`DNS response ${response.code}`);
   const serial = soaSerial(response.packet);
   if (serial === null) return failure("no SOA record");
-  return hasSerial ? { serial, text: textOf(describeSite(site), `serial ${serial}`) } : {};
+  const text = textOf(describeSite(site), `serial ${serial}`);
+  return { answer: hasSerial ? { serial, text } : {} };
 }
