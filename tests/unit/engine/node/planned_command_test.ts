@@ -338,26 +338,28 @@ Deno.test("a standby or ban is refused if the service has failed on the other no
 
 const PINNED = '[[location]]\nresource = "report"\nnode = "n2"\nscore = "-INFINITY"';
 
-Deno.test("the last node of an ordinary service enters standby with a warning", async () => {
+Deno.test("the last node of an ordinary service enters standby only with --force", async () => {
   for (const shape of [STORAGE, PROXY]) {
     for (const absence of ["standby n2", "ban web n2", null]) {
       const rig = cluster(shape);
       if (absence === null) rig.crash(n2);
       else await assertUnhindered(rig, absence);
       rig.during(10_000);
-      // A peer that is merely offline does not show that the service is meant to stop.
-      if (absence === null) assertMatch(await hb(rig, n1, "standby"), /^\[1\].*n2 is not online/s);
-      const command = absence === null ? "standby --force" : "standby";
-      assertMatch(await hb(rig, n1, command), /^\[0\].*Warning: web.* will stop/s);
+      const refusal = absence === null ? /^\[1\].*n2 is not online/s : /^\[1\].*web.* would stop/s;
+      assertMatch(await hb(rig, n1, "standby"), refusal);
+      assertMatch(await hb(rig, n1, "standby --force"), /^\[0\].*Warning: web.* will stop/s);
       assertEquals(rig.runsOn(n1), []);
     }
   }
 });
 
-Deno.test("a service that is tied to the node does not spare the wait for a replica", async () => {
+Deno.test("a service that is tied to the node must stop first, and the standby then waits for a replica", async () => {
   const shape = { ...DATABASE, alone: ["db", "report"], more: [...DATABASE.more!, PINNED] };
   const rig = await patched(shape);
-  assertMatch(await hb(rig, n1, "standby"), /^\[0\].*Waiting.*Warning: report will stop/s);
+  assertMatch(await hb(rig, n1, "standby"), /^\[1\].*report would stop.*hb stop report/s);
+  assertEquals(primaries(rig), [n1]);
+  assertMatch(await hb(rig, n1, "stop report"), /^\[0\]/);
+  assertMatch(await hb(rig, n1, "standby"), /^\[0\].*Command postponed: /s);
   assertEquals(primaries(rig), [n2]);
 });
 
@@ -427,7 +429,7 @@ Deno.test("the client does not repeat a request that an older daemon has refused
     },
   });
   assertMatch(output, /^\[1\].*n2 is not ready/);
-  assertEquals(bodies, [{ node: n1 }]);
+  assertEquals(bodies, [{ node: n1, keepServices: true }]);
 });
 
 Deno.test("a large cluster judges concurrent commands in turn, and in several steps", () => {
