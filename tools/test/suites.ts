@@ -382,14 +382,6 @@ export const SUITES: readonly Suite[] = [
     variant: "uncompiled",
     ...NAMESPACES,
   },
-  {
-    name: "uncompiled-journeys",
-    tier: "release",
-    repeats: ["journeys", "hosts"],
-    files: below("system/hosts", "deploy setup_stateless nmcli power nohup"),
-    variant: "uncompiled",
-    ...HOSTS,
-  },
   // Only code that uses the runtime's APIs. The scenarios and the commands cover the pure modules.
   {
     name: "fallback",
@@ -414,23 +406,6 @@ export const SUITES: readonly Suite[] = [
     files: below("system/e2e", "many heartbeat"),
     ...NAMESPACES,
     cores: "all",
-  },
-  // Each needs its own kernel, for its page cache, a module, a watchdog or a security policy.
-  {
-    name: "vms",
-    tier: "release",
-    repeats: ["all-vms"],
-    files: below("system/vms", "drbd postgresql nfs shared_disk sbd witness selinux"),
-    only: [
-      "no committed row is lost",
-      "postgresql.toml",
-      "nfs.toml",
-      "fence_scsi",
-      "sbd.toml",
-      "witness.toml",
-      "SELinux",
-    ],
-    ...VMS,
   },
 
   {
@@ -474,5 +449,13 @@ export const SUITES: readonly Suite[] = [
     variant: "rhel-10",
     ...OTHER_ROOT,
   },
-  { name: "all-vms", tier: "soak", files: ["system/vms"], ...VMS },
+  {
+    name: "uncompiled-journeys",
+    tier: "soak",
+    repeats: ["journeys", "hosts"],
+    files: below("system/hosts", "deploy setup_stateless nmcli power nohup"),
+    variant: "uncompiled",
+    ...HOSTS,
+  },
+  { name: "vms", tier: "soak", files: ["system/vms"], ...VMS },
 ];
