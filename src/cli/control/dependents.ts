@@ -17,7 +17,9 @@ export function findDependents(
   for (const part of partsSelectedBy(state.config, name)) targetRoles[part.name] = "stopped";
   const own = new Set(resources.map(({ id }) => stripInstanceSuffix(id)));
   const after = outcomeOf({ ...state, wishes: { ...wishes, targetRoles } });
-  const lost = servicesIn(unitsOf(state.config), state).filter((one) =>
+  // An address keeps running without the application beside it.
+  const services = servicesIn(unitsOf(state.config), state).map((one) => ({ ...one, needs: [] }));
+  const lost = services.filter((one) =>
     !own.has(stripInstanceSuffix(one.id)) && providersOf(one, after).length === 0
   );
   if (lost.length === 0) return [];
