@@ -52,9 +52,11 @@ const reportOn = (node: NodeName, id: ResourceId, index: Index): ResourceStatusO
 
 const isChanging = ({ busy }: ResourceStatusOnNode): boolean => busy !== null && busy !== "monitor";
 
+const isRunning = (report: ResourceStatusOnNode | undefined): boolean =>
+  report?.state === "started" && report.busy !== "stop";
+
 const isSound = (report: ResourceStatusOnNode | undefined): boolean =>
-  report?.state === "started" && report.busy !== "stop" && report.check?.state !== "failing" &&
-  !report.check?.isStarting;
+  isRunning(report) && report?.check?.state !== "failing" && !report?.check?.isStarting;
 
 export function workingIn(document: StatusDocument): readonly Working[] {
   const { snapshot } = document;
@@ -78,6 +80,43 @@ export function workingIn(document: StatusDocument): readonly Working[] {
 export function isInPlace(working: readonly Working[], document: StatusDocument): boolean {
   const index = indexOf(document);
   return working.every(({ id, node }) => reportOn(node, id, index)?.state === "started");
+}
+
+/** The units with a service that is leaving its node or role, or has left it. */
+export function findDisplaced(
+  working: readonly Working[],
+  document: StatusDocument,
+): readonly UnitName[] {
+  const index = indexOf(document);
+  return working.filter(({ id, node, promoted }) => {
+    const report = reportOn(node, id, index);
+    return !isRunning(report) || (promoted && !report?.promoted);
+  }).map(({ unit }) => unit);
+}
+
+/** The units with a service that has failed on the node on which it worked, or with that node. */
+export function findFailedInPlace(
+  working: readonly Working[],
+  before: StatusDocument,
+  now: StatusDocument,
+): readonly UnitName[] {
+  const [up, earlier, index] = [upNodeNames(now.snapshot), indexOf(before), indexOf(now)];
+  return working.filter(({ id, node, beside }) =>
+    !up.has(node) || [id, ...beside].some((one) => {
+      const { check, lastFailure } = reportOn(node, one, index) ?? {};
+      return check?.state === "failing" ||
+        (lastFailure && lastFailure.wall !== reportOn(node, one, earlier)?.lastFailure?.wall);
+    })
+  ).map(({ unit }) => unit);
+}
+
+/** True if the node has begun to stop more than its addresses, which move before a drain. */
+export function hasStoppedOn(node: NodeName, before: StatusDocument, now: StatusDocument): boolean {
+  const [earlier, index] = [indexOf(before), indexOf(now)];
+  return earlier.entries().some(([id, { resource }]) =>
+    resource.addresses === undefined && isRunning(reportOn(node, id, earlier)) &&
+    !isRunning(reportOn(node, id, index))
+  );
 }
 
 const SEVERITY: readonly Loss["state"][] = ["down", "broken", "unhealthy", "changing", "untested"];
@@ -190,14 +229,22 @@ export function findFailedStart(
   }).next().value;
 }
 
-/** True while a start or promotion of the units or resources runs. It has its own timeout. */
-export const isStarting = (names: readonly string[], { snapshot }: StatusDocument): boolean =>
-  snapshot.units.some(({ name, resources }) =>
+/**
+ * True while the units or resources start, stop or change their role, which has its own timeout.
+ * The retries of a failed stop have no end, nor has the last report of a dead node.
+ */
+export function isOperating(names: readonly string[], { snapshot }: StatusDocument): boolean {
+  const up = upNodeNames(snapshot);
+  return snapshot.units.some(({ name, resources }) =>
     resources.some(({ id, on }) =>
       (names.includes(name) || names.includes(id)) &&
-      on.some(({ busy }) => busy === "start" || busy === "promote")
+      on.some(({ node, state, busy }) =>
+        up.has(node) && (busy === "start" || busy === "promote" || busy === "demote" ||
+          (busy === "stop" && state !== "stopFailed"))
+      )
     )
   );
+}
 
 /** No setting helps a resource whose stop has failed. */
 export const hasFailedStop = (ids: readonly string[], { snapshot }: StatusDocument): boolean =>

@@ -80,7 +80,7 @@ Deno.test("a standby fails and ends if the successor cannot start", async () => 
     const rig = breakOn(site(), [n2]);
     const output = await hb(rig, n1, line);
     assertMatch(output, /^\[1\][^]*Cannot set n1 to standby: web is not running: .*n2/);
-    assertMatch(output, /standby of n1 has ended.*web runs on n1/);
+    assertMatch(output, /standby of n1 has ended.*\nweb runs on n1/);
     assertEquals([isInStandby(rig, n1), rig.nodesRunning("nginx")], [false, [n1]]);
   }
 });

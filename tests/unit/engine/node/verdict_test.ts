@@ -28,7 +28,7 @@ const failStart = (rig: ServiceRig, broken: string): void => {
 Deno.test("a ban whose successor cannot start is lifted", async () => {
   const rig = single();
   failStart(rig, "n2 start nginx");
-  assertMatch(await hb(rig, n1, "ban web n1"), /^\[1\][^]*ban has been lifted.*web runs on n1/);
+  assertMatch(await hb(rig, n1, "ban web n1"), /^\[1\][^]*ban has been lifted\nweb runs on n1/);
   assertEquals([rig.status().snapshot.bans ?? [], rig.nodesRunning("nginx")], [[], [n1]]);
 });
 
@@ -95,7 +95,7 @@ Deno.test("a start that displaces a working service is undone", async () => {
   });
   await hb(rig, n1, "stop batch");
   await hb(rig, n1, "standby n2");
-  assertMatch(await hb(rig, n1, "start batch"), /^\[1\][^]*batch is stopped again.*web runs on n1/);
+  assertMatch(await hb(rig, n1, "start batch"), /^\[1\][^]*batch is stopped again\nweb runs on n1/);
 });
 
 Deno.test("hb start fails for a running service whose check fails, which blocks no standby", async () => {
@@ -187,4 +187,159 @@ Deno.test("a service that waits for a fencing is lost only once the fencing has 
     return findLosses(workingIn(before), { ...before, snapshot })[0]?.state;
   };
   assertEquals([stateWith(null), stateWith("no answer")], ["changing", "down"]);
+});
+
+Deno.test("hb stop does not name an address that outlives its application", async () => {
+  const rig = new SitesRig().settled();
+  assertMatch(await hb(rig, n1, "stop shop", { confirm: () => false }), /^\[0\] shop is stopped/);
+  rig.during(5000);
+  assertEquals(rig.nodesRunning("vip"), [n1]);
+});
+
+/** Makes an operation, such as `stop app`, take that long on every node. */
+function delay(rig: ServiceRig, operation: string, millis: number): ServiceRig {
+  for (const host of rig.names.map((name) => rig.host(name))) {
+    const usual = host.duration.bind(host);
+    host.duration = (one) => `${one.action} ${one.resource.id}` === operation ? millis : usual(one);
+  }
+  return rig;
+}
+
+const SLOW = {
+  groups: ["web: vip app prefer n1"],
+  resource: {
+    app: ['agent = "ocf:heartbeat:tomcat"', 'operation = [{ name = "stop", timeout = "120s" }]'],
+  },
+};
+const MOVES = ["standby n1", "ban web n1", "move web n2"];
+const FAILBACK = { cluster: ["auto_failback = true"] };
+
+Deno.test("a slow stop gets its own timeout", async () => {
+  for (const line of MOVES) {
+    const rig = delay(single(SLOW), "stop app", 70_000);
+    assertMatch(await hb(rig, n1, line), /^\[0\].*runs on n2/);
+  }
+});
+
+Deno.test("a --timeout that expires at any moment of a sound move undoes nothing", async () => {
+  for (const line of [...MOVES, "online n1"]) {
+    for (let timeout = 150; timeout <= 500; timeout += 50) {
+      const isFailback = line === "online n1";
+      const rig = single(isFailback ? FAILBACK : {});
+      if (isFailback) await hb(rig, n1, "standby n1");
+      delay(rig, "stop nginx", 210).actions.length = 0;
+      const output = await hb(rig, n1, `${line} --timeout ${timeout}ms`);
+      rig.run(3000);
+      assertNotMatch(output, /undone|lifted|has ended|standby again/);
+      const starts = rig.actions.filter((one) => one.startsWith("start nginx"));
+      assertEquals(starts, [`start nginx ${isFailback ? n1 : n2}`], output);
+    }
+  }
+});
+
+Deno.test("a stop that hangs, or whose node dies, does not prolong the wait for ever", async () => {
+  for (const dies of [false, true]) {
+    const rig = delay(single(SLOW), "stop app", 120_000);
+    rig.agent = (_, { action }) => action === "stop" ? exited(1, "stuck") : null;
+    const start = rig.now;
+    const pause = (length: number): Promise<void> => {
+      if (dies && rig.now - start > 2000 && rig.daemons.has(n1)) rig.crash(n1);
+      assertLess(rig.now - start, 200_000);
+      return Promise.resolve(void rig.run(length));
+    };
+    assertMatch(await hb(rig, n2, "standby n1", { pause }), dies ? /^\[[01]\]/ : /^\[1\]/);
+  }
+});
+
+Deno.test("a service that is down is restored at the --timeout, while another still stops", async () => {
+  const groups = [...SLOW.groups, "batch: job prefer n1"];
+  const rig = delay(single({ ...SLOW, groups }), "stop app", 30_000);
+  failStart(rig, "n2 start job");
+  const output = await hb(rig, n1, "standby --timeout 10s");
+  assertMatch(output, /^\[1\] The standby of n1 has ended/);
+  assertNotMatch(output, /remains in effect/);
+  assertEquals(rig.nodesRunning("job"), [n1]);
+});
+
+const INDEPENDENT = {
+  groups: [...SLOW.groups, "batch: job prefer n2"],
+  resource: { ...SLOW.resource, job: NGINX },
+};
+
+function breakEverywhere(rig: ServiceRig, id: string): void {
+  rig.agent = (_, { action, resource }) =>
+    resource.id === id && action !== "stop" ? exited(1, "broken") : null;
+}
+
+Deno.test("an unrelated failure fails a command, but does not undo it", async () => {
+  const cases = [
+    ["stop web", "start web", n1],
+    ["standby n1", "online n1", n1],
+    ["", "ban web n1", n2],
+    ["", "move web n2", n2],
+  ] as const;
+  for (const [first, line, node] of cases) {
+    const rig = single({ ...INDEPENDENT, ...FAILBACK });
+    if (first !== "") await hb(rig, n1, first);
+    breakEverywhere(delay(rig, "start app", 14_000), "job");
+    const output = await hb(rig, n1, line);
+    assertMatch(output, /^\[1\] Cannot [^\n]*batch is not running/);
+    assertNotMatch(output, /Cannot restore/);
+    assertEquals(rig.during(20_000).filter((one) => one.includes("app")), [], line);
+    assertEquals(rig.nodesRunning("app"), [node], line);
+  }
+});
+
+Deno.test("an unrelated failure does not hide the loss that a ban causes", async () => {
+  const rig = delay(single(INDEPENDENT), "start app", 14_000);
+  rig.agent = (node, { action, resource: { id } }) =>
+    action !== "stop" && (id === "job" || (id === "app" && node === n2)) ? exited(1, "no") : null;
+  assertMatch(await hb(rig, n1, "ban web n1"), /^\[1\] The ban has been lifted\nweb runs on n1/);
+});
+
+Deno.test("an undo is reported even if the service does not return", async () => {
+  const rig = single();
+  rig.agent = (_, { action }) => action === "start" ? exited(1, "no port") : null;
+  const output = await hb(rig, n1, "standby");
+  assertMatch(output, /^\[1\] The standby of n1 has ended; do not reboot n1[^]*Cannot restore web/);
+  assertNotMatch(output, /remains in effect/);
+});
+
+Deno.test("a standby ends if a service needs its node without a constraint", async () => {
+  const rig = delay(single(INDEPENDENT), "start app", 5000);
+  rig.check = () => rig.runsOn(n1).includes("app") ? null : ERROR;
+  assertMatch(await hb(rig, n1, "standby --timeout 10s"), /^\[1\] The standby of n1 has ended/);
+});
+
+Deno.test("a failure elsewhere during a drain does not end the standby", async () => {
+  const rig = new ServiceRig({
+    nodes: 2,
+    groups: ["web: vip nginx prefer n1", "batch: job prefer n2"],
+    resource: {
+      vip: ['agent = "hb:vip"', 'params = { address = "10.0.0.9/24", drain = "20s" }'],
+      nginx: [...NGINX, "stateless = true"],
+      job: NGINX,
+    },
+  }).boot();
+  const drain = (value: string | null): void =>
+    void rig.sendRequest(n1, {
+      kind: "attribute",
+      node: n1,
+      scope: "reboot",
+      name: "drain-vip",
+      value,
+    });
+  const steps = [
+    [150, () => drain("3 closed 10.0.0.1")],
+    [2000, () => breakEverywhere(rig, "job")],
+    [15_000, () => drain(null)],
+  ] as const;
+  const start = delay(rig, "stop vip", 300).now;
+  const pause = (length: number): Promise<void> => {
+    const passed = rig.now - start;
+    for (const [at, step] of steps) if (passed <= at && at < passed + length) step();
+    return Promise.resolve(void rig.run(length));
+  };
+  assertMatch(await hb(rig, n1, "standby", { pause }), /^\[1\] Draining[^]*batch is not running/);
+  assertEquals(rig.status().snapshot.nodes[0]!.standby, true);
 });
