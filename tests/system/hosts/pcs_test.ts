@@ -30,7 +30,7 @@ bareHostScenario("pcs commands build a web cluster that survives a power loss", 
   // Accept exit status 1 from `hb convert`, which here only means that the interface name should be
   // reviewed.
   const file = await n1.shell("/root/hb convert /root/setup.sh 2>/dev/null || [ $? = 1 ]");
-  await installCluster(lab.hosts, HB[0], file.replace("[cluster]\n", '$&deadtime = "3s"\n'));
+  await installCluster(lab.hosts, HB[0], file);
   for (const host of lab.hosts) {
     await serveHostName(host);
     await until(`${host.name} has joined`, EVENTUAL_TIMEOUT_MS, async () => {

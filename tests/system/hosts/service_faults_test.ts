@@ -6,6 +6,7 @@ import { assertEquals, assertMatch } from "@std/assert";
 import { until } from "../../../src/cli/demo/lab/mod.ts";
 import { EVENTUAL_TIMEOUT_MS, GROUP_NAME, SERVICE_ADDRESS } from "../e2e/scenario.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
+import { expectExit } from "./expect_exit.ts";
 import { hostScenario, serveHostName } from "./host_scenario.ts";
 
 const SITE = "/etc/nginx/sites-available/default";
@@ -37,10 +38,10 @@ hostScenario(
         async () => pattern.test((await n1.hb("status", "--nagios")).output),
         () => n1.diagnostics(),
       );
-    const apply = (edit: string) =>
-      n1.shell(
-        `umask 077; sed '${edit}' /etc/hb/cluster.toml >/root/new.toml; hb apply /root/new.toml`,
-      );
+    const apply = (edit: string, status = 0) => {
+      const write = `umask 077; sed '${edit}' /etc/hb/cluster.toml >/root/new.toml`;
+      return expectExit(n1.run("sh", "-c", `${write}; hb apply /root/new.toml`), status);
+    };
     const badGateway = (host: BootedHost) =>
       host.shell(
         `sed -i 's/return 200 .*"/return 502/' ${SITE}; systemctl try-reload-or-restart nginx`,
@@ -68,7 +69,7 @@ hostScenario(
     await serveHostName(n2);
 
     console.log("a misspelled unit is corrected");
-    await apply("s/systemd:nginx/systemd:ngnix/; s/^auto_failback.*/&\\nretry_failed = false/");
+    await apply("s/systemd:nginx/systemd:ngnix/; s/^auto_failback.*/&\\nretry_failed = false/", 1);
     await reports(/CRIT: .*cannot run anywhere/);
     await apply("s/systemd:ngnix/systemd:nginx/");
     await serves("n1", "n2");
