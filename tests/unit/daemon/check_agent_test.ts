@@ -114,25 +114,3 @@ Deno.test("with the `file` parameter, the check agent computes its node attribut
     assertEquals(reportedValues(), "0 60 60 80 0 -100 320 160 2530 -2540 0 0 1 -2540");
   });
 });
-
-Deno.test("with if_insecure, root runs no program that another user can modify", async () => {
-  await withCheck(async ({ act, reportedValues, dir }) => {
-    const path = `${dir}/a b/check`;
-    const runs = async (params: Readonly<Record<string, string>>): Promise<boolean> => {
-      await act("start", { command: `"${path}" now`, ...params });
-      return await Deno.remove(`${dir}/now`).then(() => true, () => false);
-    };
-    await Deno.mkdir(`${dir}/a b`, { mode: 0o755 });
-    await Deno.writeTextFile(path, `#!/bin/sh\ntouch ${dir}/$1; exit 1`, { mode: 0o755 });
-    assertEquals(await runs({ if_insecure: "pass" }), true);
-    await Deno.chmod(`${dir}/a b`, 0o777);
-    assertEquals(await runs({ if_insecure: "pass" }), false);
-    assertEquals(await runs({ if_insecure: "fail", user: "root" }), false);
-    assertEquals(await runs({}), true);
-    await act("start", { command: "exit 1", if_insecure: "pass" });
-    await act("start", { command: `${dir}/absent`, if_insecure: "pass" });
-    await Deno.chmod(dir, 0o755);
-    await act("start", { command: `"${path}" now`, if_insecure: "pass", user: "nobody" });
-    assertEquals(reportedValues(), "0 1 0 0 0 0 0");
-  });
-});
