@@ -34,7 +34,8 @@ scenario(
     await hb(n2, "config", "rollback");
     assertEquals(await files(), before);
     await recorded("n2    roll back to revision 1");
-    assert((await hb(n2, "config", "diff", "2")).includes("\n-# sesame\n"));
+    assert((await hb(n2, "config", "diff", "2")).includes("\n-# ****\n"));
+    assert((await hb(n2, "config", "diff", "2", "--secrets")).includes("\n-# sesame\n"));
 
     const report = await hb(
       n2,
