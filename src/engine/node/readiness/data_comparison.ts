@@ -193,6 +193,11 @@ export class DataComparison {
         { ...survey, node: this.self },
       );
     const found = [started, ...edited ? [edited] : []].map(compare);
+    const [first, last = null] = found;
+    // The server may have loaded an added share, which a failover would withdraw.
+    if (first === null && last !== null && onlyAddsPaths(started, edited)) {
+      return { ...last, kind: "doubt" };
+    }
     if (found.includes(null)) return null;
     // The mildest result counts.
     const mismatch = found.find((one) => one?.kind !== "otherData") ?? found[0] ?? null;
@@ -230,6 +235,9 @@ export class DataComparison {
 
 const isEqual = (one: unknown, other: unknown): boolean =>
   JSON.stringify(one) === JSON.stringify(other);
+
+const onlyAddsPaths = (before: DataSurvey, after: DataSurvey | undefined): boolean =>
+  before.paths.every((one) => after?.paths.some((other) => isEqual(one, other)));
 
 function isStarted(resources: NodeReport["resources"], id: ResourceId): boolean {
   const report = resources[id];

@@ -3,6 +3,7 @@ import { assertEquals, assertMatch } from "@std/assert";
 import { NOTHING_OBSERVED } from "../../../../src/engine/node/mod.ts";
 import {
   asResourceId,
+  DATA_DIRECTORY,
   type DataSurvey,
   type Disk,
   type NodeName,
@@ -164,6 +165,20 @@ Deno.test("an edit on the active node bans no node, and a restart there moves th
   pair.rig.run(1000);
   assertEquals([activeOn(pair.rig, app), pair.problemOf(n2)], [[n1], ""]);
   assertEquals(pair.failover(), [n2]);
+});
+
+Deno.test("a share that the active node adds without a restart is missed on the standby", () => {
+  const shares = (...paths: string[]): DataSurvey => ({
+    paths: paths.map((path) => ({ ...SHARED.paths[0], setting: DATA_DIRECTORY, path })),
+    isComplete: true,
+  });
+  const [one, both] = [shares("/srv/a"), shares("/srv/a", "/srv/b")];
+  const pair = new Pair().edit(n1, one).edit(n2, one);
+  pair.failover();
+  pair.rig.start(n1);
+  pair.rig.run(10_000);
+  assertMatch(pair.edit(n2, both).problemOf(n1), /\/srv\/b/);
+  assertEquals(pair.edit(n1, both).problemOf(n1), "");
 });
 
 Deno.test("a service that a rebuilt node has started at boot does not become the model", () => {
