@@ -46,12 +46,14 @@ visit() {
   case " $seen " in *" $1 "*) return ;; esac
   seen="$seen $1"
   shown=$(systemctl show -p Requires,BindsTo,Wants,What,Where,Type,ActiveState \
-    -p WantedBy,RequiredBy,TriggeredBy -- "$1") || exit
+    -p WantedBy,RequiredBy,TriggeredBy,FragmentPath -- "$1") || exit
   set -- "$1" "$shown"
   for needed in $(get '\(Requires\|BindsTo\|Wants\)' "$2" | sed 's/"//g; s/\\\\/\\/g'); do
     case $needed in -.mount) ;; *.mount) visit "$needed" ;; esac
   done
   case $1 in *.mount) ;; *) return ;; esac
+  # The start guard's placeholder mounts nothing.
+  case $(get FragmentPath "$2") in /run/systemd/generator.late/*) return ;; esac
   what=$(get What "$2") where=$(get Where "$2") uuid='' block='' start=demand
   resolve "$what"
   if ! is_below_stop "$resolved" && [ -b "$what" ]; then

@@ -108,6 +108,13 @@ bareHostScenario("one command builds a stack that loses no write", async (lab, c
     await expectExit(n2.run("systemctl", "is-active", "backup.timer"), 3);
   });
 
+  await step("a job that requires the disk runs only beside it", async () => {
+    const mirror = `systemd-run --wait -p RequiresMountsFor=/srv/data/www touch /run/mirrored`;
+    await expectExit(n1.run("sh", "-c", mirror), 0);
+    await expectExit(n2.run("sh", "-c", mirror), 1, /dependency/);
+    await expectExit(n2.run("test", "-e", "/run/mirrored"), 1);
+  });
+
   await using second = await SharedDisk.create();
   await step("a second disk joins, but hides no files of running services", async () => {
     for (const host of [n1, n2]) await second.attachDevice(host, "/dev/san2");

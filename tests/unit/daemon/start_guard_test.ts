@@ -177,7 +177,8 @@ Deno.test("a resource runs until its unit and its shared disk have stopped", asy
 Deno.test("the generator writes the guards only while its hb is enabled and is not 0.10.0", async () => {
   const root = await Deno.makeTempDir();
   const [path, text] = ["a\\x2db.mount.d/guard.conf", "it's $HOME\\n%s\n"];
-  const script = generatorOf("hb@a.service", "/var/lib/hb-a", new Map([[path, text]]), root);
+  const guards = { files: new Map([[path, text]]), placeholders: [] };
+  const script = generatorOf("hb@a.service", "/var/lib/hb-a", guards, root);
   const generate = async (): Promise<string | null> => {
     const early = await Deno.makeTempDir({ dir: root });
     const args = ["-c", script, "generator", "/nonexistent", early];
@@ -219,7 +220,8 @@ server:/srv/my\\040data /share nfs defaults
 `,
     );
     const files = new Map([["srv-my\\x20data.mount.d/guard.conf", ""]]);
-    const script = generatorOf("hb.service", "/var/lib/hb", files, root, `${root}/fstab`);
+    const guards = { files, placeholders: [] };
+    const script = generatorOf("hb.service", "/var/lib/hb", guards, root, `${root}/fstab`);
     const args = ["-c", script, "generator", "/nonexistent", root];
     assert((await new Deno.Command("sh", { args }).output()).success);
     const masks = [...Deno.readDirSync(`${root}/local-fs.target.requires`)].map(({ name }) => name);

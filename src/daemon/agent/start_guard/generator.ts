@@ -18,18 +18,40 @@ export const isEnabledScript = (unit: string, units: string = PERMANENT_UNITS): 
     quoteShellArgument(unit)
   }; do [ ! -L "$link" ] || exit 0; done; exit 1)`;
 
-/** @param files the texts by their paths below a unit directory. */
+export interface Guards {
+  /** The texts by their paths below a unit directory. */
+  readonly files: ReadonlyMap<string, string>;
+  /** The mount units that get a placeholder. */
+  readonly placeholders: readonly string[];
+}
+
+/**
+ * systemd ignores `RequiresMountsFor=` for a mount without a unit file. A *placeholder* is such a
+ * file with the lowest priority. It never mounts: it is skipped on a mount point, and fails elsewhere.
+ */
+const PLACEHOLDER = `# Written by hb, so that a unit can require this mount.
+[Unit]
+ConditionPathIsMountPoint=!%f
+AssertPathIsMountPoint=%f
+[Mount]
+What=none
+`;
+
 export function generatorOf(
   hbUnit: string,
   stateDirectory: string,
-  files: ReadonlyMap<string, string>,
+  { files, placeholders }: Guards,
   units: string = PERMANENT_UNITS,
   fstab: string = "/etc/fstab",
 ): string {
   const owner = quoteShellArgument(ownerLineOf(stateDirectory));
   const directories = new Set([...files.keys()].flatMap((path) => /^.*(?=\/)/.exec(path) ?? []));
-  const writes = [...files]
-    .map(([path, text]) => `printf %s ${quoteShellArgument(text)} >./${quoteShellArgument(path)}`);
+  const write = (root: string, path: string, text: string): string =>
+    `printf %s ${quoteShellArgument(text)} >${root}/${quoteShellArgument(path)}`;
+  const writes = [
+    ...[...files].map(([path, text]) => write(".", path, text)),
+    ...placeholders.map((unit) => write('"${3:?}"', unit, PLACEHOLDER)),
+  ];
   const mounts = [...directories].flatMap((name) => /^.*\.mount(?=\.d$)/.exec(name) ?? []);
   const masks = `fstab=${quoteShellArgument(fstab)}
 set -- ${mounts.map(quoteShellArgument).join(" ")}

@@ -10,7 +10,7 @@ import { runHostUtility } from "../../../host/process/run_tool.ts";
 import { runForParsing } from "../../../host/system/utility.ts";
 import { ok, refuse, type Result } from "../../../base/mod.ts";
 import { STATE_DIRECTORY } from "../../../model/mod.ts";
-import { generatorOf, generatorPathOf, isEnabledScript } from "./generator.ts";
+import { generatorOf, generatorPathOf, type Guards, isEnabledScript } from "./generator.ts";
 import { GENERATED_UNITS, GENERATORS, listStartGuardFiles, RUNTIME_UNITS } from "./paths.ts";
 
 export class GuardFiles {
@@ -22,17 +22,15 @@ export class GuardFiles {
     private readonly ownUnit: () => Promise<string | null>,
   ) {}
 
-  /**
-   * @param files the texts by their paths below a unit directory.
-   * @returns the problems.
-   */
-  async update(files: ReadonlyMap<string, string>): Promise<readonly string[]> {
+  /** Returns the problems. */
+  async update(guards: Guards): Promise<readonly string[]> {
+    const { files } = guards;
     const listed = await this.#list();
     if (!listed.ok) return [listed.problem];
     const wanted = new Map([...files].map(([name, text]) => [`${RUNTIME_UNITS}/${name}`, text]));
     const hbUnit = files.size === 0 ? null : await this.#hbUnit();
     if (hbUnit !== null) {
-      wanted.set(generatorPathOf(hbUnit), generatorOf(hbUnit, this.stateDirectory, files));
+      wanted.set(generatorPathOf(hbUnit), generatorOf(hbUnit, this.stateDirectory, guards));
     }
     const problems: string[] = [];
     for (const [path, text] of wanted) problems.push(...await this.#write(path, text));

@@ -19,6 +19,8 @@ export interface GuardedResource {
   readonly unit: string;
   /** True for a script that systemd may not wrap. */
   readonly isScript: boolean;
+  /** True for a disk that an agent mounts, so that its unit may have no file. */
+  readonly isAgentMount: boolean;
   /** The resources that run on the same node, including this one. */
   readonly colocated: ReadonlySet<ResourceId>;
 }
@@ -50,6 +52,8 @@ export function guardedResourcesOf(
     const meta = effectiveMetaAttributes(part, config.defaults, NO_RUNTIME_RESOURCE_OVERRIDES);
     if (meta.managed === false) return [];
     const isScript = agent.class !== "systemd" && unit.endsWith(".service");
-    return [{ id, unit, isScript, colocated: getOrInsertComputed(families, id, familyOf) }];
+    const isAgentMount = agent.class !== "systemd" && unit.endsWith(".mount");
+    const colocated = getOrInsertComputed(families, id, familyOf);
+    return [{ id, unit, isScript, isAgentMount, colocated }];
   });
 }

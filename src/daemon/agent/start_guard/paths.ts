@@ -6,6 +6,8 @@ import { statOrNull } from "../../../host/file/stat.ts";
 export const RUNTIME_UNITS = "/run/systemd/system";
 /** Has the guards while hb is enabled (`generator.ts`), and takes precedence. */
 export const GENERATED_UNITS = "/run/systemd/generator.early";
+/** Has the placeholders (`generator.ts`), below every other unit file. */
+export const PLACEHOLDER_UNITS = "/run/systemd/generator.late";
 /** hb 0.10.0 wrote its guards here. */
 export const PERMANENT_UNITS = "/etc/systemd/system";
 export const GENERATORS = "/etc/systemd/system-generators";

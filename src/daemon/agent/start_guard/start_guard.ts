@@ -254,7 +254,12 @@ export class StartGuards {
       ...guardFilesOf(guarded, resources, stateDirectory),
     ]);
     const memberFiles = [...members.value].map((one) => memberFileOf(...one, stateDirectory));
-    const problems = await this.#files.update(new Map([...files, ...memberFiles]));
+    const problems = await this.#files.update({
+      files: new Map([...files, ...memberFiles]),
+      placeholders: written.flatMap(({ name, starters: [owner] }) =>
+        owner.isAgentMount && owner.unit === name ? name : []
+      ),
+    });
     this.#report(problems);
     if (units.value.some(({ isInDoubt }) => isInDoubt)) {
       this.#doubt = { mounts: JSON.stringify(mounts), until: bootNow() + RETRY };

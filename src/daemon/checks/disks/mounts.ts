@@ -14,6 +14,7 @@ import {
   unitsOf,
 } from "../../../model/mod.ts";
 import { showUnitsWith } from "../../agent/show_units.ts";
+import { PLACEHOLDER_UNITS } from "../../agent/start_guard/paths.ts";
 
 export interface Mount {
   readonly resource: ResourceId;
@@ -226,7 +227,9 @@ function mountsOfUnit(
   const willStart = (name: string): boolean =>
     name.endsWith(".service") && !MOUNT_HELPER.test(name) && started.has(name) &&
     units.get(name)?.get("ActiveState") !== "active";
-  return [...started].filter((name) => name.endsWith(".mount")).map((name) => {
+  const isMount = (name: string): boolean =>
+    name.endsWith(".mount") && !units.get(name)?.get("FragmentPath")?.startsWith(PLACEHOLDER_UNITS);
+  return [...started].filter(isMount).map((name) => {
     const unit = units.get(name);
     const devices = dependenciesOf(unit).filter((one) => one.endsWith(".device"));
     return {
