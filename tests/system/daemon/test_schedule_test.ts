@@ -79,6 +79,24 @@ Deno.test(
   },
 );
 
+Deno.test("one stall does not make a cheap test costly", AS_ROOT, async () => {
+  await using web = await server(":");
+  await web.scan();
+  const subject = new TestSchedule({ agent: { class: "hb", type: "vip" }, preflight: ["true"] });
+  const runs: string[] = [];
+  for (const delay of [0, 700, 700, 700]) {
+    let action = "omitted";
+    const test = async () => {
+      action = "tested";
+      if (delay > 0) await new Promise((resolve) => setTimeout(resolve, delay));
+      return null;
+    };
+    await subject.run(false, { test, scan: web.scan });
+    runs.push(action);
+  }
+  assertEquals(runs, ["tested", "tested", "tested", "omitted"]);
+});
+
 Deno.test(
   "a deployment's test replaces a costly one, but hides no later edit",
   AS_ROOT,

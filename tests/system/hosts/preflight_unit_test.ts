@@ -70,6 +70,11 @@ async function play(t: Deno.TestContext, shell: string): Promise<void> {
       preflightShellCode({ class: "systemd", type: "app" }, argv, null);
     const preflight = (...argv: string[]) => host.run("sh", "-c", codeOf(...argv));
 
+    await t.step("an update of systemd during the test does not end it", async () => {
+      const once = "mkdir /run/updated && systemctl daemon-reexec && sleep 1; :";
+      assertEquals(await preflight("sh", "-c", once), { code: 0, output: "" });
+    });
+
     await t.step("a passing test starts nothing and logs nothing", async () => {
       assertEquals(await preflight("sh", "-c", "echo chatter"), { code: 0, output: "" });
       assertEquals(await preflight("sh", "-c", '[ -z "$PLAIN" ]'), { code: 0, output: "" });

@@ -158,7 +158,8 @@ run_unit() {
     exit-code) ;;
     signal | core-dump) status=$((128 + status)) ;;
     timeout) is_late=yes status=124 ;;
-    *) refused "${said:-$result}" ;;
+    # An update of systemd drops the connection.
+    *) [ -z "$was_refused" ] || refused "${said:-$result}"; was_refused=yes; run_unit "$@" ;;
   esac
 }
 
@@ -229,7 +230,7 @@ for word; do
 done
 
 IFS=' ' read -r began _ </proc/uptime
-count=0 withheld='' note='' output='' is_late='' mark=/
+count=0 withheld='' note='' output='' is_late='' was_refused='' mark=/
 identity='' variables='' files='' limits='' launcher=''
 if [ -n "$0" ]; then
   read_unit

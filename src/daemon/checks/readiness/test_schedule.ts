@@ -45,6 +45,7 @@ export function pauseAfter(problem: Problem, duration: Millis): Millis {
 interface Result {
   readonly problem: Problem;
   readonly began: Instant;
+  readonly duration: Millis;
   readonly pause: Millis;
   /** From `readInstallation`, before the test. */
   readonly installation: string | null;
@@ -80,8 +81,10 @@ export class TestSchedule {
     if (last !== null && stillStands(last, installation, scanned)) return last.problem;
     const began = bootNow();
     const problem = await test(scanned?.scan);
-    const pause = pauseAfter(problem, millisBetween(began, bootNow()));
-    this.#last = { problem, began, pause, installation };
+    const duration = millisBetween(began, bootNow());
+    // One slow run may have been a stall.
+    const pause = pauseAfter(problem, Math.min(duration, this.#last?.duration ?? Infinity));
+    this.#last = { problem, began, duration, pause, installation };
     return problem;
   }
 }
