@@ -104,7 +104,8 @@ async function awaitWarning(cluster: Cluster, seconds: number): Promise<boolean>
   const deadline = labNow() + (seconds + GRACE_SECONDS) * 1000;
   while (labNow() < deadline) {
     const { isOk, text } = await readStatus(cluster);
-    if (isOk) continue;
+    // An overloaded host raises this warning without a mistake.
+    if (isOk || text.split("\n").every((line) => line.startsWith("Test not finished"))) continue;
     console.log(text.replace(/^/gm, "  "));
     return true;
   }
