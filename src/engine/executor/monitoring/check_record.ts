@@ -54,12 +54,17 @@ interface Run {
   servedAt?: Instant;
   respondedAt?: Instant;
   waitedAt?: Instant;
+  hasStalled?: true;
   refusals: number;
 }
 
 export class CheckRecord {
   #failedAt = LONG_AGO;
   #unansweredAt = LONG_AGO;
+  /** The last failure that was an error response or a refusal. */
+  #answeredAt = LONG_AGO;
+  /** How many of the node's recent failures may have had an unanswered attempt. */
+  #stalls = Infinity;
   #wrongAt = LONG_AGO;
   #firstAt: Instant | null = null;
   #run: Run | null = null;
@@ -86,11 +91,15 @@ export class CheckRecord {
       this.#run = null;
       this.#hasRecovered ||= millisBetween(this.#failedAt, now) >= BRIEF;
     }
+    if (this.#run === null) this.#stalls = Math.min(this.#stalls, failures);
     if (result.verdict !== "failed") return;
-    this.#failedAt = now;
-    if (isUnanswered(result)) this.#unansweredAt = now;
-    if (isWrongResponse(result)) this.#wrongAt = now;
     const run = this.#run ??= { from: now, failures, signs: {}, refusals: 0 };
+    this.#failedAt = now;
+    if (isUnanswered(result)) {
+      if (!run.hasStalled) this.#stalls++;
+      [this.#unansweredAt, run.hasStalled] = [now, true];
+    } else this.#answeredAt = now;
+    if (isWrongResponse(result)) this.#wrongAt = now;
     const { sign } = result;
     if (sign !== undefined) run.signs[sign] = now;
     if (result.servesClients) run.servedAt = now;
@@ -188,8 +197,10 @@ export class CheckRecord {
     const isFull = (name: NodeName, symptom: CheckSymptom): boolean =>
       OVERLOADS.includes(symptom) && millisBetween(known.get(name) ?? now, now) >= BRIEF;
     const isSteady = (name: NodeName, symptom: CheckSymptom): boolean =>
-      since(this.#unansweredAt) >= backoff && since(this.#failedAt) >=
-        Math.max(recovery, isFull(name, symptom) ? Math.min(backoff, DOUBT_OF_ERRORS) : backoff);
+      since(this.#failedAt) >= recovery &&
+      since(this.#unansweredAt) >= nonDisruptiveRetryDelay(Math.min(this.#stalls, failures)) &&
+      since(this.#answeredAt) >=
+        (isFull(name, symptom) ? Math.min(backoff, DOUBT_OF_ERRORS) : backoff);
     // A failed command does not show that the server is dead, and a stall may have been shared.
     const isDead = (symptom: CheckSymptom): boolean =>
       command === undefined &&

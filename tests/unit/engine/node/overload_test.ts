@@ -186,6 +186,22 @@ for (const [symptom, full] of Object.entries({ BUSY, SLOW, WAITING })) {
   });
 }
 
+Deno.test("one timeout after a standby's earlier errors does not hold the address on a full node", () => {
+  const rig = site("60s");
+  for (const pause of [MINUTE, MINUTE, MINUTE, MINUTE, MINUTE, 17_000]) {
+    rig.check = (node) => node === n2 ? ERROR : null;
+    rig.during(4000);
+    rig.check = () => null;
+    rig.during(pause);
+  }
+  rig.check = () => FROZEN;
+  rig.during(1200);
+  rig.check = () => null;
+  assertEquals(rig.during(2000), []);
+  rig.check = (node) => node === n1 ? BUSY : null;
+  assertEquals(rig.during(8000), AWAY);
+});
+
 Deno.test("a rush that fills the new node slowly has followed the address", () => {
   const rig = site("60s");
   rig.check = (node) => node === n1 ? BUSY : null;
