@@ -257,7 +257,7 @@ export class StartGuards {
     const problems = await this.#files.update({
       files: new Map([...files, ...memberFiles]),
       placeholders: written.flatMap(({ name, starters: [owner] }) =>
-        owner.isAgentMount && owner.unit === name ? name : []
+        owner.hasPlaceholder && owner.unit === name ? name : []
       ),
     });
     this.#report(problems);
