@@ -61,6 +61,7 @@ Deno.test(
   AS_ROOT,
   async () => {
     await using web = await server("echo 'sleep 0.7; test ! -e broken' >test");
+    await web.run();
     assertEquals([await web.run(), await web.run()], ["tested", "omitted"]);
     for (
       const change of [
@@ -84,7 +85,7 @@ Deno.test("one stall does not make a cheap test costly", AS_ROOT, async () => {
   await web.scan();
   const subject = new TestSchedule({ agent: { class: "hb", type: "vip" }, preflight: ["true"] });
   const runs: string[] = [];
-  for (const delay of [0, 700, 700, 700]) {
+  for (const delay of [700, 0, 700, 700, 700]) {
     let action = "omitted";
     const test = async () => {
       action = "tested";
@@ -94,7 +95,7 @@ Deno.test("one stall does not make a cheap test costly", AS_ROOT, async () => {
     await subject.run(false, { test, scan: web.scan });
     runs.push(action);
   }
-  assertEquals(runs, ["tested", "tested", "tested", "omitted"]);
+  assertEquals(runs, ["tested", "tested", "tested", "tested", "omitted"]);
 });
 
 Deno.test(
@@ -102,7 +103,7 @@ Deno.test(
   AS_ROOT,
   async () => {
     await using web = await server("echo 'sleep 0.7; ! grep -q typo etc/main' >test");
-    await web.scan();
+    await web.run();
     assertEquals(await web.run(true, "passed"), "tested");
     await web.change("echo '# deployed' >etc/main");
     const runs = [await web.run(false, "trying"), await web.run(true, "passed"), await web.run()];
@@ -130,7 +131,7 @@ echo 'include ../site/own; include ../site/conf.d/*.conf;' >etc/main`;
 Deno.test("a fault in a user's include is found, and so is its repair", AS_ROOT, async () => {
   await using web = await server(`${CMS}; echo 'sleep 0.7; ! grep -q typo site/nested' >test`);
   await web.scan();
-  await web.scan();
+  await web.run();
   assertEquals([await web.run(), await web.run()], ["tested", "omitted"]);
   await web.change("echo 'typo;' >site/nested");
   assertEquals(await web.run(), "tested typo");
@@ -142,7 +143,7 @@ Deno.test("a change of an excluded key repeats a costly test", AS_ROOT, async ()
   const layout = "touch own.key; echo 'ssl_certificate_key ../own.key;' >etc/main";
   await using web = await server(`${layout}; echo 'sleep 0.7' >test`, ["own.key"]);
   await web.scan();
-  await web.scan();
+  await web.run();
   assertEquals([await web.run(), await web.run()], ["tested", "omitted"]);
   await web.change("echo wrong >own.key");
   assertEquals(await web.run(), "tested");

@@ -82,8 +82,8 @@ export class TestSchedule {
     const began = bootNow();
     const problem = await test(scanned?.scan);
     const duration = millisBetween(began, bootNow());
-    // One slow run may have been a stall.
-    const pause = pauseAfter(problem, Math.min(duration, this.#last?.duration ?? Infinity));
+    // One slow run may have been a stall, as during a boot.
+    const pause = pauseAfter(problem, Math.min(duration, this.#last?.duration ?? 0));
     this.#last = { problem, began, duration, pause, installation };
     return problem;
   }
