@@ -194,10 +194,8 @@ export class DataComparison {
       );
     const found = [started, ...edited ? [edited] : []].map(compare);
     const [first, last = null] = found;
-    // The server may have loaded an added share, which a failover would withdraw.
-    if (first === null && last !== null && onlyAddsPaths(started, edited)) {
-      return { ...last, kind: "doubt" };
-    }
+    // A file server loads its shares without a restart, and a failover would withdraw a new one.
+    if (survey.isComplete && first === null && last !== null) return { ...last, kind: "doubt" };
     if (found.includes(null)) return null;
     // The mildest result counts.
     const mismatch = found.find((one) => one?.kind !== "otherData") ?? found[0] ?? null;
@@ -235,9 +233,6 @@ export class DataComparison {
 
 const isEqual = (one: unknown, other: unknown): boolean =>
   JSON.stringify(one) === JSON.stringify(other);
-
-const onlyAddsPaths = (before: DataSurvey, after: DataSurvey | undefined): boolean =>
-  before.paths.every((one) => after?.paths.some((other) => isEqual(one, other)));
 
 function isStarted(resources: NodeReport["resources"], id: ResourceId): boolean {
   const report = resources[id];

@@ -167,7 +167,7 @@ Deno.test("an edit on the active node bans no node, and a restart there moves th
   assertEquals(pair.failover(), [n2]);
 });
 
-Deno.test("a share that the active node adds without a restart is missed on the standby", () => {
+Deno.test("a share that the active node adds without a restart makes the standby not ready", () => {
   const shares = (...paths: string[]): DataSurvey => ({
     paths: paths.map((path) => ({ ...SHARED.paths[0], setting: DATA_DIRECTORY, path })),
     isComplete: true,
@@ -179,6 +179,7 @@ Deno.test("a share that the active node adds without a restart is missed on the 
   pair.rig.run(10_000);
   assertMatch(pair.edit(n2, both).problemOf(n1), /\/srv\/b/);
   assertEquals(pair.edit(n1, both).problemOf(n1), "");
+  assertMatch(pair.edit(n2, shares("/srv/c")).problemOf(n1), /\/srv\/c/);
 });
 
 Deno.test("a service that a rebuilt node has started at boot does not become the model", () => {
