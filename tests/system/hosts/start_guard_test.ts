@@ -269,7 +269,7 @@ touch /run/last; ! touch /run/more`);
     await n1.shell("systemctl is-active local-fs.target && systemctl stop hb");
     await assertGuarded(n1);
     const log = await n1.shell(`journalctl -b -o cat -u '${STORE}'`);
-    await n1.shell(/, run: (.*)/.exec(log)?.[1] ?? "false");
+    await n1.shell(/, mount disk manually\. Then run: (.*)/.exec(log)?.[1] ?? "false");
     await awaitRunning(n1, "/srv/queue store");
     await n1.shell(`systemctl stop '${STORE}' srv-queue.mount
 chmod +x /usr/local/bin/hb && mv /etc/hb.away /etc/hb && systemctl start hb`);

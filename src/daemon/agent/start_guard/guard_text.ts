@@ -46,9 +46,7 @@ export function guardFilesOf(
       : `PathExistsGlob=${negation}${PERMIT_PREFIX}{${names.join(",")}}`;
   // The unit may need the others, such as its mount.
   const permits = new Set(all.flatMap((one) => colocated.has(one.id) ? permitOf(one.unit) : []));
-  const disks = all.filter((one) => one.hasPlaceholder && colocated.has(one.id)).map(({ id }) =>
-    id
-  );
+  const disks = all.filter((one) => one.isAgentMount && colocated.has(one.id)).map(({ id }) => id);
   const mountFirst = disks.length === 0 ? "" : ` mount ${disks.join(" and ")} manually. Then`;
   const message = `Start ${isMount ? "refused" : "skipped"}: hb does not run ${id} on this node, ` +
     "and it must not run twice. Use hb move, or stop it on the other node in maintenance mode. " +

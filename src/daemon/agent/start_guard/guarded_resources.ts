@@ -20,6 +20,8 @@ export interface GuardedResource {
   readonly unit: string;
   /** True for a script that systemd may not wrap. */
   readonly isScript: boolean;
+  /** True for a disk that an agent mounts, so that systemd may not know how. */
+  readonly isAgentMount: boolean;
   /** True for a disk of hb's own agent. Beside another one, a server may rely on the missing unit. */
   readonly hasPlaceholder: boolean;
   /** The resources that run on the same node, including this one. */
@@ -53,7 +55,8 @@ export function guardedResourcesOf(
     const meta = effectiveMetaAttributes(part, config.defaults, NO_RUNTIME_RESOURCE_OVERRIDES);
     if (meta.managed === false) return [];
     const isScript = agent.class !== "systemd" && unit.endsWith(".service");
+    const isAgentMount = agent.class !== "systemd" && unit.endsWith(".mount");
     const colocated = getOrInsertComputed(families, id, familyOf);
-    return [{ id, unit, isScript, hasPlaceholder: isDiskAgent(agent), colocated }];
+    return [{ id, unit, isScript, isAgentMount, hasPlaceholder: isDiskAgent(agent), colocated }];
   });
 }
