@@ -54,7 +54,7 @@ interface Run {
   servedAt?: Instant;
   respondedAt?: Instant;
   waitedAt?: Instant;
-  hasStalled?: true;
+  isStall?: true;
   refusals: number;
 }
 
@@ -95,10 +95,12 @@ export class CheckRecord {
     if (result.verdict !== "failed") return;
     const run = this.#run ??= { from: now, failures, signs: {}, refusals: 0 };
     this.#failedAt = now;
-    if (isUnanswered(result)) {
-      if (!run.hasStalled) this.#stalls++;
-      [this.#unansweredAt, run.hasStalled] = [now, true];
-    } else this.#answeredAt = now;
+    if (isUnanswered(result)) this.#unansweredAt = now;
+    else this.#answeredAt = now;
+    if (!isHealthy && !run.isStall && this.#unansweredAt >= run.from) {
+      run.isStall = true;
+      this.#stalls++;
+    }
     if (isWrongResponse(result)) this.#wrongAt = now;
     const { sign } = result;
     if (sign !== undefined) run.signs[sign] = now;
@@ -198,9 +200,10 @@ export class CheckRecord {
       OVERLOADS.includes(symptom) && millisBetween(known.get(name) ?? now, now) >= BRIEF;
     const isSteady = (name: NodeName, symptom: CheckSymptom): boolean =>
       since(this.#failedAt) >= recovery &&
-      since(this.#unansweredAt) >= nonDisruptiveRetryDelay(Math.min(this.#stalls, failures)) &&
-      since(this.#answeredAt) >=
-        (isFull(name, symptom) ? Math.min(backoff, DOUBT_OF_ERRORS) : backoff);
+      (isFull(name, symptom)
+        ? since(this.#unansweredAt) >= nonDisruptiveRetryDelay(Math.min(this.#stalls, failures)) &&
+          since(this.#answeredAt) >= Math.min(backoff, DOUBT_OF_ERRORS)
+        : since(this.#failedAt) >= backoff);
     // A failed command does not show that the server is dead, and a stall may have been shared.
     const isDead = (symptom: CheckSymptom): boolean =>
       command === undefined &&

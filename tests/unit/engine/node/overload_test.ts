@@ -186,13 +186,18 @@ for (const [symptom, full] of Object.entries({ BUSY, SLOW, WAITING })) {
   });
 }
 
-Deno.test("one timeout after a standby's earlier errors does not hold the address on a full node", () => {
+Deno.test("single timeouts after a standby's errors do not hold the address on a full node", () => {
   const rig = site("60s");
   for (const pause of [MINUTE, MINUTE, MINUTE, MINUTE, MINUTE, 17_000]) {
     rig.check = (node) => node === n2 ? ERROR : null;
     rig.during(4000);
     rig.check = () => null;
     rig.during(pause);
+  }
+  for (let miss = 0; miss < 5; miss++) {
+    let attempts = 0;
+    rig.check = (node) => node === n2 && attempts++ === 0 ? FROZEN : null;
+    rig.during(20_000);
   }
   rig.check = () => FROZEN;
   rig.during(1200);
