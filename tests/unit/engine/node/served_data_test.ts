@@ -169,7 +169,7 @@ Deno.test("an edit on the active node bans no node, and a restart there moves th
 
 Deno.test("a share that the active node adds without a restart makes the standby not ready", () => {
   const shares = (...paths: string[]): DataSurvey => ({
-    paths: paths.map((path) => ({ ...SHARED.paths[0], setting: DATA_DIRECTORY, path })),
+    paths: paths.map((path) => ({ ...SHARED.paths[0]!, setting: DATA_DIRECTORY, path })),
     isComplete: true,
   });
   const [one, both] = [shares("/srv/a"), shares("/srv/a", "/srv/b")];
