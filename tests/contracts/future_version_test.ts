@@ -3,6 +3,7 @@
  * that version.
  */
 import { assertEquals } from "@std/assert";
+import { MAP_KEYS } from "../support/unknown_fields.ts";
 import { applyPatch, FUTURE_PATCHES } from "./future_version.ts";
 
 Deno.test("every patch that simulates a future hb version matches exactly one place in the current sources", () => {
@@ -25,6 +26,15 @@ Deno.test("the patches that simulate a future hb version import no module other 
     )
   );
   assertEquals([...new Set(found)], ["/src/model/unknown_fields.ts"]);
+});
+
+Deno.test("a future version adds no entry to a map in a message", () => {
+  const schemas = new URL("../golden/schema/", import.meta.url);
+  const maps = [...Deno.readDirSync(schemas)].filter(({ name }) => /^(message|report)_/.test(name))
+    .flatMap(({ name }) =>
+      Deno.readTextFileSync(new URL(name, schemas)).match(/\w+(?=\??\{\})/g) ?? []
+    );
+  assertEquals([...new Set(maps).difference(new Set(MAP_KEYS))], []);
 });
 
 Deno.test("applyPatch returns null if the text to replace is missing or occurs twice", () => {

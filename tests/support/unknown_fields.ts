@@ -3,23 +3,30 @@
  * `withUnknownFields` adds an unknown field to every other JSON object. In a map, the extra field
  * would be mistaken for a real entry.
  */
-const MAP_KEYS = [
+export const MAP_KEYS = [
   "answered",
   "attributes",
   "cleaned",
+  "databases",
   "delays",
   "endings",
-  "left",
   "failed",
   "fenced",
   "headers",
   "inconclusive",
+  "left",
+  "limits",
   "meta",
+  "nextLimits",
   "nodes",
+  "omitted",
+  "otherData",
   "params",
   "pings",
   "received",
   "resources",
+  "scannedAfter",
+  "searched",
   "settings",
   "unreachable",
   "utilization",
