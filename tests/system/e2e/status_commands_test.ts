@@ -73,7 +73,13 @@ scenario("crm_mon and pcs print the same status as under Pacemaker", { needs }, 
     [n1, n2],
     () => checkExporter(n1, tools),
   );
-  assertEquals(recorded, await Deno.readTextFile(PACEMAKER_STATUS_RECORDING_URL));
+  // Unlike Pacemaker's, hb's crm_mon -s warns if a standby leaves no failover.
+  const expected = (await Deno.readTextFile(PACEMAKER_STATUS_RECORDING_URL)).replace(
+    /^CLUSTER OK: 1 node online, 1 standby node.*/m,
+    "CLUSTER WARN: Failover not possible: web, cache-clone and db-clone would be down if n1 " +
+      "failed, because n2 is in standby; run: hb online n2 | nodes_up=2;;;0;2 units_held=3;;;0;3",
+  );
+  assertEquals(recorded, expected);
 });
 
 /** Checks that ha_cluster_exporter, which runs crm_mon and cibadmin, collects metrics from hb. */

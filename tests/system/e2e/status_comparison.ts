@@ -63,6 +63,9 @@ export async function recordStatusOutputs(
   await shows(/app\s.*Started n1[^]*Promoted: \[ n1 \]/);
   cluster.start(n2);
   await shows(/Started: \[ n1 n2 \][^]*Unpromoted: \[ n2 \][^]*Node: n2:[^]*master-db/);
+  // hb warns until the new replica is known to be current.
+  const isOk = async (): Promise<boolean> => /CLUSTER OK/.test((await cluster.run(SIMPLE)).output);
+  await until("crm_mon -s is OK", EVENTUAL_TIMEOUT_MS, isOk);
   await record(
     "healthy",
     "crm_mon -1",
