@@ -14,6 +14,7 @@ import {
   type ConstraintResourceSet,
   DEFAULT_FENCING_CONFIG,
   INFINITY,
+  isDiskAgent,
   isFencingEnabled,
   isWitness,
   type LocationConstraint,
@@ -167,6 +168,8 @@ export function normalizedSettingsOf(config: ClusterConfig): object {
       config.resources.map((resource) => ({
         ...resource,
         ...Object.fromEntries(UNEXPORTED_KEYS.map((key) => [key, null])),
+        // Pacemaker runs the stock agent in place of hb's own.
+        ...isDiskAgent(resource.agent) && { agent: { ...resource.agent, provider: "heartbeat" } },
         // IPaddr2 cannot drain, and the export lists that omission.
         params: { ...resource.params, drain: null },
         prefer: null,

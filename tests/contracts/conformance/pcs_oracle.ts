@@ -81,6 +81,8 @@ function settingsOf(toml: string): unknown {
   });
   return {
     ...config,
+    // The timers are Corosync's, so a CIB lacks them.
+    ...{ keepalive: null, warntime: null, deadtime: null, initdead: null },
     fencing: { ...config.fencing, devices },
     resources: Object.fromEntries(resources),
   };
